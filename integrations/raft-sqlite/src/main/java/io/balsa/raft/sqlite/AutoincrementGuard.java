@@ -14,7 +14,10 @@ import org.sqlite.jdbc4.JDBC4PreparedStatement;
 
 /**
  * Fails an insert with a constraint error just before its {@code AUTOINCREMENT} table runs out of ids. SQLite's own error is that of
- * a full disk, and rolls back the whole batch. Each such table gets a temporary trigger, which calls this function. Not thread-safe.
+ * a full disk, and rolls back the whole batch. Each such table gets a temporary trigger, which calls this function.
+ *
+ * <p>A trigger changes the order in which SQLite evaluates an insert. From library level 5, only a work that has already met that error
+ * therefore runs with the triggers (ADR 129). Not thread-safe.
  */
 final class AutoincrementGuard extends Function {
 
@@ -53,8 +56,10 @@ final class AutoincrementGuard extends Function {
     private final RandomRowIds rowIds;
     private final Map<Integer, JDBC4PreparedStatement> lastIds = new HashMap<>();
     private final Map<Integer, Long> highIds = new HashMap<>(); // SQLite stores its counters when the statement ends
-    private List<Table> tables = List.of();
+    private final List<Table> tables = new ArrayList<>();
     private boolean defined;
+    private boolean enabled = true;
+    private boolean exhausted;
 
     // The state of the current statement.
     private boolean fired;
@@ -67,6 +72,19 @@ final class AutoincrementGuard extends Function {
         this.db = db;
     }
 
+    /** Called before each work. Returns whether the choice has changed, so that {@link #install} must follow. */
+    boolean enable(boolean value) {
+        boolean changed = enabled != value;
+        enabled = value;
+        exhausted = false;
+        return changed;
+    }
+
+    /** Whether a trigger has failed an insert of the last work. */
+    boolean isExhausted() {
+        return exhausted;
+    }
+
     /** Makes the triggers match the schema, and returns whether that changed any. */
     boolean install() throws SQLException {
         if (!defined) {
@@ -77,8 +95,11 @@ final class AutoincrementGuard extends Function {
             select.close();
         }
         lastIds.clear();
-        tables = findTables("main");
-        tables.addAll(findTables("temp"));
+        tables.clear();
+        if (enabled) {
+            tables.addAll(findTables("main"));
+            tables.addAll(findTables("temp"));
+        }
         List<String> wanted = new ArrayList<>();
         tables.forEach(table -> wanted.add(table.trigger(wanted.size())));
         String own = " FROM temp.sqlite_schema WHERE lower(name) GLOB '" + TRIGGER_PREFIX + "*' ORDER BY rowid";
@@ -161,6 +182,7 @@ final class AutoincrementGuard extends Function {
         }
         last = Math.max(last, highIds.getOrDefault(table, 0L));
         if (id == UNASSIGNED && last == Long.MAX_VALUE) {
+            exhausted = true;
             result(1);
         } else {
             highIds.put(table, id == UNASSIGNED ? last + 1 : last);

@@ -92,6 +92,7 @@ final class CheckedConnection implements AutoCloseable {
     private boolean wantsAutoVacuum;
     private boolean holdsSavepoint;
     private boolean hasVirtualTables;
+    private boolean lostTransaction; // during the running work
 
     /** Lets the application configure the connection, which the caller closes if this throws. */
     CheckedConnection(GuardedConnection db, SqliteCommands commands, Strictness strictness) throws SQLException {
@@ -171,6 +172,11 @@ final class CheckedConnection implements AutoCloseable {
         random.restart(strictness.seed(), work.origin());
         time.set(work.time());
         failingWrites = 0;
+        lostTransaction = false;
+        // No level is known during initialize, where SQLite's own random() could only make replicas differ.
+        if (work.scope() == Scope.INITIALIZE || LibraryFeature.SQL_EXACT_GUARDS.isActiveAt(ApplyScope.libraryLevel())) {
+            functions.replaceOverloaded();
+        }
         WorkGuard guard =
                 new WorkGuard(work.scope(), LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel()));
         if (guard.enforcesPrograms) {
@@ -226,6 +232,11 @@ final class CheckedConnection implements AutoCloseable {
         db.executeUnguarded("ROLLBACK TO " + Catalog.OWN_SAVEPOINT);
         programs.rolledBack();
         settle();
+    }
+
+    /** Called when SQLite rolls back the whole batch. */
+    void onTransactionLost() {
+        lostTransaction = true;
     }
 
     /** Makes the next writes of the running work throw instead of running. */
@@ -352,6 +363,7 @@ final class CheckedConnection implements AutoCloseable {
 
         @Override
         public String inspect(String sql) throws SQLException {
+            requireNoFault(); // the entries of a batch were admitted earlier
             if (!enforcesPrograms) {
                 programs.observe(sql, scope);
                 return sql;
@@ -413,6 +425,13 @@ final class CheckedConnection implements AutoCloseable {
         @Override
         public void failed(SQLException failure) {
             if (fault != null) {
+                return;
+            }
+            if (lostTransaction && LibraryFeature.FAILED_COMMANDS.isActiveAt(ApplyScope.libraryLevel())) {
+                // If the work went on, SQLite would commit each of its statements.
+                fault = LocalFaults.driverError(failure)
+                        .map(SQLException.class::cast)
+                        .orElse(failure);
                 return;
             }
             Optional<SQLiteException> local = opensFile ? Optional.empty() : LocalFaults.find(failure);

@@ -1,5 +1,7 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.runtime.state.ApplyScope;
 import java.sql.BatchUpdateException;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -326,6 +328,9 @@ final class GuardedConnection extends JDBC4Connection {
             long changes = 0;
             String indent = "";
             for (String statement : SqlStatement.pieces(script)) {
+                if (LibraryFeature.SQL_EXACT_GUARDS.isActiveAt(ApplyScope.libraryLevel())) {
+                    clearGeneratedKeys(); // their open cursor would disturb VACUUM and case_sensitive_like
+                }
                 changes += super.executeLargeUpdate(inspect(indent + statement));
                 indent = " "; // the driver takes a text that starts with BACKUP or RESTORE for its own command
             }

@@ -1,9 +1,8 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.sqlite.CheckedConnection.Work;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -25,17 +24,17 @@ final class LateChecks {
         /** Runs a work once, and does not {@link CheckedConnection#settle settle} it. */
         <T> T runWrite(Work<T> work) throws SQLException;
 
-        /** Rolls back, and begins again. */
+        /** Rolls back, and repeats the earlier works of the batch. */
         void restart() throws SQLException;
 
-        /** Continues on a new connection if this one {@linkplain ProgramGuard#isSpent is spent}. */
-        void reconnectIfSpent() throws SQLException;
+        /** Called before each run of a work. It may move these checks to a new connection. */
+        void prepare() throws SQLException;
     }
 
     private record Outcome<T>(T result, Optional<SQLException> failure) {}
 
     private final Transaction transaction;
-    private final List<Work<?>> earlier = new ArrayList<>();
+
     private CheckedConnection checked;
     private ProgramGuard programs;
     private RandomRowIds rowIds;
@@ -44,6 +43,8 @@ final class LateChecks {
     private boolean hasDeferredKeys;
     private boolean repeatable; // the transaction holds only the earlier commands, so a work needs no savepoint
     private boolean hasRepeated;
+    private boolean unsettled; // the last run is neither kept nor undone
+    private int libraryLevel; // of the last run
 
     LateChecks(CheckedConnection checked, Transaction transaction) throws SQLException {
         this.transaction = transaction;
@@ -63,7 +64,6 @@ final class LateChecks {
 
     void onCommit() {
         rowIds.onCommit();
-        earlier.clear();
         repeatable = !hasRepeated;
     }
 
@@ -75,6 +75,13 @@ final class LateChecks {
     <T> T run(Work<T> work) throws SQLException {
         Outcome<T> outcome = check(work);
         return outcome.failure().isPresent() ? fail(work, outcome.failure().get()) : outcome.result();
+    }
+
+    /** Undoes what is left of a work for which {@link #run} has thrown. */
+    void abandon() throws SQLException {
+        if (unsettled) {
+            undo();
+        }
     }
 
     /** Keeps the work's changes unless the outcome is a failure. */
@@ -97,9 +104,8 @@ final class LateChecks {
         }
         if (programs.changedSchema()) {
             keepTransaction(); // a setting can outlast a rollback
-        } else if (repeatable) {
-            earlier.add(work);
         }
+        unsettled = false;
         checked.settle();
         return new Outcome<>(result, Optional.empty());
     }
@@ -137,8 +143,11 @@ final class LateChecks {
     }
 
     private <T> T attempt(Work<T> work) throws SQLException {
-        transaction.reconnectIfSpent();
-        checked.prepare();
+        transaction.prepare();
+        if (libraryLevel != ApplyScope.libraryLevel()) {
+            libraryLevel = ApplyScope.libraryLevel();
+            keepTransaction(); // a connection cannot return to the functions of a lower level
+        }
         if (scannedSchema != programs.schemaChanges() || rowIds.isStale()) {
             scannedSchema = programs.schemaChanges();
             hasDeferredKeys = keys != null && DeferredKeys.areInSchema(checked.db());
@@ -151,11 +160,13 @@ final class LateChecks {
             checked.holdSavepoint();
         }
         rowIds.startRun();
+        unsettled = true;
         return transaction.runWrite(work);
     }
 
     // A savepoint costs half as much as a small command, so there is none until a failure is likely.
     private void undo() throws SQLException {
+        unsettled = false;
         if (!repeatable) {
             checked.undo();
             return;
@@ -164,11 +175,6 @@ final class LateChecks {
         hasRepeated = true;
         checked.settle();
         transaction.restart();
-        programs.forget();
-        for (Work<?> work : earlier) {
-            var unused = attempt(work);
-            checked.settle();
-        }
     }
 
     private boolean violatesKeys() throws SQLException {

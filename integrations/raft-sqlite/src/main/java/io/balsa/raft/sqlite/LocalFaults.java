@@ -1,5 +1,6 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.CommandFailedException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -26,6 +27,24 @@ final class LocalFaults {
                     SQLITE_NOLFS -> true;
             default -> false;
         });
+    }
+
+    /**
+     * The failure of a command that has thrown, if the data caused it. {@code SQLITE_ERROR} does not count, because it also reports the
+     * mistakes of one build, such as a missing function. The code is the primary one, because the extended code depends on the order
+     * in which SQLite checks constraints. A change to this list needs a new library level.
+     */
+    static Optional<CommandFailedException> asFailedCommand(Exception thrown) {
+        if (thrown instanceof CommandFailedException own) {
+            return Optional.of(own);
+        }
+        return driverError(thrown)
+                .filter(error -> switch (SQLiteErrorCode.getErrorCode(error.getErrorCode())) {
+                    case SQLITE_CONSTRAINT, SQLITE_MISMATCH, SQLITE_TOOBIG -> true;
+                    default -> false;
+                })
+                .map(error ->
+                        new CommandFailedException(error.getErrorCode(), String.valueOf(error.getMessage()), thrown));
     }
 
     /** Whether the failure shows that a file is corrupt or unreadable, so that replacing it can help. */

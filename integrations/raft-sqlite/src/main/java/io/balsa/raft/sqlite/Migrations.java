@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.sqlite.SQLiteCommitListener;
 import org.sqlite.SQLiteErrorCode;
 
@@ -20,6 +22,13 @@ final class Migrations {
     @FunctionalInterface
     interface Connector {
         CheckedConnection connect(Path file) throws SQLException;
+    }
+
+    /** The migrations that a change of the application level runs. */
+    static SortedMap<Integer, SqliteMigration> due(SqliteCommands commands, int from, int to) {
+        SortedMap<Integer, SqliteMigration> due = new TreeMap<>(commands.migrations());
+        due.keySet().removeIf(level -> level <= from || level > to);
+        return due;
     }
 
     /**

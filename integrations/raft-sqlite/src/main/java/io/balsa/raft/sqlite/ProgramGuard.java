@@ -71,6 +71,18 @@ final class ProgramGuard {
         return changedSchema;
     }
 
+    /** Chooses whether the next work runs under the {@link AutoincrementGuard}. */
+    void guardIds(boolean value) {
+        if (ids.enable(value)) {
+            forget();
+        }
+    }
+
+    /** Whether that guard has failed an insert of the last work. */
+    boolean ranOutOfIds() {
+        return ids.isExhausted();
+    }
+
     /** Prepares the connection for a work. No cursor may be open. */
     void prepare() throws SQLException {
         if (idsAreStale) {

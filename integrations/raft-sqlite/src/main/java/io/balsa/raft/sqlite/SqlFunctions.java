@@ -8,9 +8,11 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -33,8 +35,13 @@ final class SqlFunctions implements AutoCloseable {
     private static final Pattern WITH_ZONE =
             Pattern.compile("\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)? ?([Zz]|[+-]\\d\\d:\\d\\d)");
 
+    private static final int ANY_ARGUMENTS = -1;
+
+    private record Replacement(String name, int arguments, int flags, Function function) {}
+
     private final GuardedConnection db;
-    private final Set<String> own = new HashSet<>();
+    private final Map<String, Set<Integer>> own = new HashMap<>(); // the numbers of arguments, by name
+    private final List<Replacement> overloaded = new ArrayList<>();
     private final Map<String, PreparedStatement> calls = new HashMap<>();
     private @Nullable Connection builtIns;
 
@@ -45,14 +52,15 @@ final class SqlFunctions implements AutoCloseable {
                 ResultSet rows = statement.executeQuery("PRAGMA function_list")) {
             while (rows.next()) {
                 if (!rows.getBoolean(2)) {
-                    own.add(rows.getString(1).toUpperCase(Locale.ROOT));
+                    own.computeIfAbsent(rows.getString(1).toUpperCase(Locale.ROOT), name -> new HashSet<>())
+                            .add(rows.getInt("narg"));
                 }
             }
         }
     }
 
     Set<String> own() {
-        return own;
+        return own.keySet();
     }
 
     void replaceRandom(ReplicatedRandom random, Runnable onUse) throws SQLException {
@@ -86,14 +94,25 @@ final class SqlFunctions implements AutoCloseable {
             define(local.getKey(), local.getValue(), INNOCUOUS, new Refused(SqlRules.local(local.getKey())));
         }
         for (String name : SqlRules.DATE_FUNCTIONS) {
-            int arguments = name.equals("TIMEDIFF") ? 2 : -1;
+            int arguments = name.equals("TIMEDIFF") ? 2 : ANY_ARGUMENTS;
             define(name, arguments, INNOCUOUS | Function.FLAG_DETERMINISTIC, new DateFunction(name));
         }
     }
 
+    /** Also replaces the built-in functions that share only their name with one of the application's. */
+    void replaceOverloaded() throws SQLException {
+        while (!overloaded.isEmpty()) {
+            Replacement next = overloaded.remove(0);
+            Function.create(db, next.name(), next.function(), next.arguments(), next.flags());
+        }
+    }
+
     private void define(String name, int arguments, int flags, Function function) throws SQLException {
-        if (!own.contains(name)) {
+        Set<Integer> taken = own.get(name);
+        if (taken == null) {
             Function.create(db, name, function, arguments, flags);
+        } else if (!taken.contains(arguments) && !taken.contains(ANY_ARGUMENTS)) {
+            overloaded.add(new Replacement(name, arguments, flags, function));
         }
     }
 

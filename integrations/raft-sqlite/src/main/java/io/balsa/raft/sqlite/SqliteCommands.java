@@ -6,7 +6,9 @@ import java.sql.SQLException;
 import java.util.Map;
 
 /**
- * The application's logic for a {@link SqliteStateMachine}. Methods are called one at a time, and an exception stops the node.
+ * The application's logic for a {@link SqliteStateMachine}. An exception stops the node, except as {@link #apply} and
+ * {@link SqliteMigration#run} describe. Methods are called one at a time, but the leader's trial of a new application level calls
+ * {@link #configure}, the migrations and {@link #levelChanged} on another thread, for a copy of the database.
  *
  * <p>The SQL must be deterministic. {@code random()} and {@code randomblob()} are: all replicas draw the same values, which are
  * not secret. The database of a new cluster is <i>strict</i>: SQL that makes replicas differ or loses data, such as
@@ -24,8 +26,10 @@ public interface SqliteCommands {
      * constraints, because transactions end at different commands on different nodes. Each command starts without savepoints
      * and open cursors, and with {@code last_insert_rowid()} and {@code changes()} at 0.
      *
-     * <p>Catch the exceptions that every node gets, such as a constraint violation. A fault of this node, such as an I/O error or
-     * corruption, fails the call even if it is caught.
+     * <p>From library level 5, an exception that has {@code SQLITE_CONSTRAINT}, {@code SQLITE_MISMATCH} or {@code SQLITE_TOOBIG} among
+     * its causes undoes the command, which fails with that result code. So does a {@link io.balsa.raft.CommandFailedException} of your
+     * own. Any other exception stops the node. A fault of this node, such as an I/O error or corruption, fails the call even if it
+     * is caught.
      *
      * <p>Have no effects outside the database, because a call may be undone and repeated. If a command leaves a deferred foreign key
      * violated or makes SQLite pick a random row id, its writes throw that error in the next call.
@@ -58,6 +62,7 @@ public interface SqliteCommands {
     /**
      * Prepares a new connection, outside a transaction: register functions, or set pragmas such as {@code foreign_keys} and
      * {@code cache_size}. It is called for the connections of commands, migrations and queries, at any time, and must not write.
+     * Give each connection its own {@code Function} objects, which are not thread-safe.
      * {@code auto_vacuum} takes effect in a new file, or at a migration's {@code VACUUM}. The journal mode is always WAL, the locking
      * mode normal, {@code synchronous} at least normal, the encoding UTF-8 and the page size 4096.
      */

@@ -14,8 +14,11 @@ public interface SqliteMigration {
      * as {@code foreign_keys}, and use temporary tables; settings end with the migration. A transaction that is left open is
      * committed. It must be deterministic, like a command.
      *
-     * <p>An exception stops the node. After that, or after a crash, the node rebuilds the database from its snapshot and log and
-     * runs the migration again from the start, so it need not be atomic or repeatable.
+     * <p>The leader first runs it on a copy, and refuses the level if it throws or corrupts the copy. It must therefore have no effects
+     * outside the database.
+     *
+     * <p>An exception in the real run stops the node. After that, or after a crash, the node rebuilds the database from its snapshot
+     * and log and runs the migration again from the start, so it need not be atomic or repeatable.
      */
     void run(Connection db) throws SQLException;
 }

@@ -77,7 +77,7 @@ public abstract class SqliteService<C, R, Q, A> implements SqliteCommands {
         return new ServiceStateMachine<>(file, this);
     }
 
-    /** Applies a committed command, deterministically. An exception stops the node: report a rejection through the result. */
+    /** Applies a committed command, deterministically. {@link SqliteCommands#apply} says which exceptions stop the node. */
     protected abstract R execute(Connection db, C command) throws SQLException;
 
     /** Evaluates a query, in which writes fail. An exception fails only this query. */

@@ -38,7 +38,8 @@ import org.sqlite.SQLiteConnection;
  * <p>It uses log time only if its commands are {@link TimedSqliteCommands}.
  *
  * <p>Methods throw {@link IllegalStateException} for a database error, unless they declare {@link IOException}. For a corrupt
- * file they throw {@link CorruptStateException}, and the node rebuilds the database.
+ * file they throw {@link CorruptStateException}, and the node rebuilds the database. {@link SqliteCommands#apply} names
+ * the errors that fail only a command.
  */
 public sealed class SqliteStateMachine implements DurableStateMachine, FileSnapshots, TimedStateMachine
         permits ServiceStateMachine {
@@ -136,9 +137,9 @@ public sealed class SqliteStateMachine implements DurableStateMachine, FileSnaps
 
     @Override
     public synchronized byte[] apply(Command command) {
-        // LateChecks may run it again later in the batch, when the node's buffer is no longer valid.
+        // The writer may run it again later in the batch, when the node's buffer is no longer valid.
         Command copy = new Command(command.index(), command.term(), command.time(), ByteBuffer.wrap(command.data()));
-        return call("apply a command to", () -> writer().write(Work.ofCommand(copy, db -> commands.apply(db, copy))));
+        return call("apply a command to", () -> writer().apply(Work.ofCommand(copy, db -> commands.apply(db, copy))));
     }
 
     @Override
@@ -168,13 +169,28 @@ public sealed class SqliteStateMachine implements DurableStateMachine, FileSnaps
     @Override
     public synchronized void levelChanged(int from, int to) {
         run("change the level of", () -> {
-            SortedMap<Integer, SqliteMigration> due = new TreeMap<>(commands.migrations());
-            due.keySet().removeIf(level -> level <= from || level > to);
+            SortedMap<Integer, SqliteMigration> due = Migrations.due(commands, from, to);
             if (!due.isEmpty()) {
                 migrate(due);
             }
             writer().write(Work.ofLevel(Scope.SCHEMA, to, db -> commands.levelChanged(db, from, to)));
         });
+    }
+
+    @Override
+    public synchronized Optional<Runnable> levelTrial(int from, int to) {
+        return LevelTrial.isNeeded(commands, from, to)
+                ? Optional.of(new LevelTrial(file, scratch.nextPath(), commands, from, to))
+                : Optional.empty();
+    }
+
+    @Override
+    public String engineVersion() {
+        try (SQLiteConnection db = Sqlite.connectInMemory()) {
+            return "SQLite " + db.libversion();
+        } catch (SQLException e) {
+            throw new IllegalStateException(describe("read the version of", e), e);
+        }
     }
 
     // From this commit until the node's next one the file has no records, so a crash in between leads to a rebuild.

@@ -1,5 +1,6 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.level.LibraryFeature;
@@ -36,6 +37,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     private final Path file;
     private final Strictness strictness;
     private final SqliteCommands commands;
+    private final BatchSteps steps = new BatchSteps();
     private CheckedConnection checked;
     private GuardedConnection db;
     private PreparedStatement begin;
@@ -49,6 +51,8 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     private boolean running;
     private boolean committed;
     private boolean rolledBack;
+    private boolean suspectsIds; // the running work has met SQLITE_FULL before
+    private boolean ranOutOfIds;
 
     private WriteConnection(Path file, SqliteCommands commands, CheckedConnection checked, Strictness strictness)
             throws SQLException {
@@ -157,7 +161,67 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
         return run(Work.ofRead(Scope.DEADLINE, commands::nextDeadline));
     }
 
+    /** Like {@link #write}. From library level 5, it undoes and fails a command whose error every replica gets (ADR 129). */
+    <T> T apply(Work<T> command) throws SQLException {
+        try {
+            return write(command);
+        } catch (SQLException | RuntimeException e) {
+            Optional<CommandFailedException> failure = LocalFaults.asFailedCommand(e);
+            if (failure.isPresent() && committed) {
+                requireIntactTransaction(); // throws, because nothing can be undone
+            }
+            if (failure.isEmpty() || !mayRecover(LibraryFeature.FAILED_COMMANDS)) {
+                throw e;
+            }
+            if (lateChecks == null || rolledBack || checked.programs().isSpent()) {
+                restartOnNewConnection();
+            } else {
+                lateChecks.abandon();
+            }
+            throw failure.get();
+        }
+    }
+
     <T> T write(Work<T> work) throws SQLException {
+        try {
+            T result = writeChecked(work);
+            steps.add(() -> write(work));
+            return result;
+        } catch (SQLException e) {
+            if (e.getErrorCode() != SQLiteErrorCode.SQLITE_FULL.code || !mayRecover(LibraryFeature.SQL_EXACT_GUARDS)) {
+                throw e;
+            }
+            restartOnNewConnection();
+            return writeSuspectingIds(work, e);
+        }
+    }
+
+    private boolean mayRecover(LibraryFeature feature) {
+        return feature.isActiveAt(ApplyScope.libraryLevel()) && !committed && !steps.areIncomplete();
+    }
+
+    /** Throws {@code full} unless the ids have run out, because no other replica repeats a work that met a full disk here. */
+    private <T> T writeSuspectingIds(Work<T> work, SQLException full) throws SQLException {
+        suspectsIds = true;
+        ranOutOfIds = false;
+        try {
+            T result = writeChecked(work);
+            if (ranOutOfIds) {
+                steps.add(() -> writeSuspectingIds(work, full));
+                return result;
+            }
+        } catch (SQLException | RuntimeException e) {
+            if (ranOutOfIds) {
+                throw e;
+            }
+            full.addSuppressed(e);
+        } finally {
+            suspectsIds = false;
+        }
+        throw full;
+    }
+
+    private <T> T writeChecked(Work<T> work) throws SQLException {
         reconnectIfSpent();
         begin();
         if (LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel())) {
@@ -173,24 +237,49 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     }
 
     @Override
+    public void prepare() throws SQLException {
+        reconnectIfSpent();
+        checked.programs()
+                .guardIds(suspectsIds || !LibraryFeature.SQL_EXACT_GUARDS.isActiveAt(ApplyScope.libraryLevel()));
+        checked.prepare();
+    }
+
+    @Override
     public <T> T runWrite(Work<T> work) throws SQLException {
         // Otherwise last_insert_rowid() and changes() would depend on where the previous batch ended.
         Sql.step(zeroRowId);
         Sql.step(zeroChanges);
-        return run(work);
+        try {
+            return run(work);
+        } finally {
+            ranOutOfIds |= checked.programs().ranOutOfIds();
+        }
     }
 
     @Override
     public void restart() throws SQLException {
         db.executeUnguarded("ROLLBACK");
+        checked.programs().forget();
+        repeatSteps();
+    }
+
+    /** Does what a restarted node would, so it works whatever the batch has done to the connection. */
+    private void restartOnNewConnection() throws SQLException {
+        checked.close();
+        lateChecks = null;
+        use(connect(file, commands, strictness));
+        repeatSteps();
+    }
+
+    private void repeatSteps() throws SQLException {
         rolledBack = false;
         batchThread = null;
         begin();
+        steps.repeat();
     }
 
     // Inside a batch, the file has no records until the node's next commit, so a crash leads to a rebuild (ADR 91).
-    @Override
-    public void reconnectIfSpent() throws SQLException {
+    private void reconnectIfSpent() throws SQLException {
         if (!checked.programs().isSpent()) {
             return;
         }
@@ -236,6 +325,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
         }
         begin();
         checked.becomeStrict(seed);
+        steps.add(() -> becomeStrict(seed));
         if (lateChecks != null) {
             lateChecks.keepTransaction();
         }
@@ -296,11 +386,13 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
         }
         put.executeBatch();
         checked.pageLimit().resume(pageLimit);
+        steps.add(() -> stage(changes));
     }
 
     void commit(RecordChanges changes) throws SQLException {
         stage(changes);
         Sql.step(end);
+        steps.clear();
         committed = false;
         batchThread = null;
         if (lateChecks != null) {
@@ -316,6 +408,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     @Override
     public void onRollback() {
         rolledBack = true;
+        checked.onTransactionLost();
     }
 
     void close() throws SQLException {

@@ -35,7 +35,7 @@ import org.sqlite.BusyHandler;
  * Runs a random log on plain SQLite, with a connection and a transaction per command, and through the adapter as a node would: with
  * random batches, queries, snapshots, installs and restarts. Every result and every committed state must be equal.
  *
- * <p>{@code -Dsqlite.seed=N} sets the first seed of the soak tests. The seed selects library level 3 or 4.
+ * <p>{@code -Dsqlite.seed=N} sets the first seed of the soak tests. The seed selects library level 3, 4 or 5.
  */
 final class SqliteDifferentialTest {
 
@@ -73,7 +73,7 @@ final class SqliteDifferentialTest {
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     void equalsPlainSqlite(long seed) throws Exception {
         compare(seed, EnumSet.allOf(Feature.class), seed % 2 == 0 ? 3 : -1);
     }
@@ -105,7 +105,7 @@ final class SqliteDifferentialTest {
     }
 
     private void compare(long seed, Set<Feature> enabled, int strictPosition) throws Exception {
-        ApplyScope.enter(seed % 4 < 2 ? 3 : 4);
+        ApplyScope.enter(3 + Math.floorMod(seed, 3));
         features = enabled;
         strictFrom = strictPosition;
         random = new Random(seed);

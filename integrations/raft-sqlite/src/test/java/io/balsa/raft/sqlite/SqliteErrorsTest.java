@@ -13,15 +13,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An error that every replica gets fails the statement, and an error of one node leaves {@code apply}. The commands catch all. */
 @ExtendWith(ProgramChecksLevel.class)
+@ParameterizedClass
+@ValueSource(ints = {4, 5})
 final class SqliteErrorsTest {
 
     private static final int PAGE_BYTES = 4096;
@@ -31,6 +36,14 @@ final class SqliteErrorsTest {
 
     @TempDir
     private Path directory;
+
+    @Parameter
+    private int level;
+
+    @BeforeEach
+    void enterLevel() {
+        ApplyScope.enter(level);
+    }
 
     /** Each {@code |} starts a statement, and {@code MAX} is the largest id. */
     @ParameterizedTest
@@ -68,7 +81,7 @@ final class SqliteErrorsTest {
         try (SqliteStateMachine machine = SHOP.existing(file())) {
             ApplyScope.enter(3);
             run(machine, "INSERT INTO orders VALUES (" + (Long.MAX_VALUE - 1) + ", 1)");
-            ApplyScope.enter(4);
+            ApplyScope.enter(level);
 
             String insert = "INSERT INTO orders DEFAULT VALUES RETURNING id";
             assertThat(run(machine, insert)).isEqualTo("" + Long.MAX_VALUE);
@@ -93,7 +106,7 @@ final class SqliteErrorsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 4})
     void errorsThatOnlyLookLocalFailTheStatement(int libraryLevel) throws IOException {
-        ApplyScope.enter(libraryLevel);
+        ApplyScope.enter(libraryLevel < 4 ? libraryLevel : level);
         Path text = Files.writeString(directory.resolve("text"), "not a database ".repeat(100));
         try (SqliteStateMachine machine = SHOP.existing(file())) {
             run(
@@ -118,7 +131,7 @@ final class SqliteErrorsTest {
         "4, INSERT INTO t DEFAULT VALUES"
     })
     void corruptionLeavesApplyAlthoughTheCommandCaughtIt(int libraryLevel, String sql) throws IOException {
-        ApplyScope.enter(libraryLevel);
+        ApplyScope.enter(libraryLevel < 4 ? libraryLevel : level);
         try (SqliteStateMachine machine = SHOP.existing(file())) {
             run(machine, "INSERT INTO t (a) VALUES (zeroblob(3000)), (zeroblob(3000)), (zeroblob(3000))");
             machine.commit(Script.POSITION);

@@ -1,0 +1,56 @@
+package io.balsa.raft.sqlite;
+
+import io.balsa.raft.CommandFailedException;
+import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.runtime.state.ValueFormat;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What the open transaction has done, so that it can be done again after a rollback. The node's batch bounds it. Not thread-safe. */
+final class BatchSteps {
+
+    /** A change of the database, which adds itself again when it runs. */
+    @FunctionalInterface
+    interface Change {
+        void run() throws SQLException;
+    }
+
+    private record Step(int libraryLevel, ValueFormat format, Change change) {}
+
+    private final List<Step> steps = new ArrayList<>();
+    private boolean incomplete;
+
+    void add(Change change) {
+        steps.add(new Step(ApplyScope.libraryLevel(), ApplyScope.valueFormat(), change));
+    }
+
+    void clear() {
+        steps.clear();
+    }
+
+    /** Runs each change at the library level of its first run. */
+    void repeat() throws SQLException {
+        int libraryLevel = ApplyScope.libraryLevel();
+        ValueFormat format = ApplyScope.valueFormat();
+        List<Step> undone = List.copyOf(steps);
+        steps.clear();
+        incomplete = true;
+        try {
+            for (Step step : undone) {
+                ApplyScope.enter(step.libraryLevel(), step.format());
+                step.change().run();
+            }
+        } catch (CommandFailedException e) { // the node would take it for the current command's, and go on
+            throw new SQLException("an earlier command of the batch failed when it was repeated", e);
+        } finally {
+            ApplyScope.enter(libraryLevel, format);
+        }
+        incomplete = false;
+    }
+
+    /** Whether {@link #repeat} is running or has failed, so that an error is not the current command's. */
+    boolean areIncomplete() {
+        return incomplete;
+    }
+}

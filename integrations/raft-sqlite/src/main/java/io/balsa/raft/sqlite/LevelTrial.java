@@ -1,0 +1,115 @@
+package io.balsa.raft.sqlite;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.CorruptStateException;
+import io.balsa.raft.RecordChanges;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import org.sqlite.ProgressHandler;
+import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteConnection;
+
+/**
+ * Changes the application level of a copy of the database, and checks the copy as a snapshot would. The copy has a state machine of its
+ * own, so the trial can run on any thread. An interrupt ends the running statement, but the driver cannot abort the copying.
+ *
+ * @param directory exists only while the trial runs
+ */
+record LevelTrial(Path file, Path directory, SqliteCommands commands, int from, int to) implements Runnable {
+
+    private static final int INSTRUCTIONS_PER_POLL = 1000;
+
+    /** Whether the change runs any code of the application. */
+    static boolean isNeeded(SqliteCommands commands, int from, int to) {
+        try {
+            Method handler = commands.getClass().getMethod("levelChanged", Connection.class, int.class, int.class);
+            return handler.getDeclaringClass() != SqliteCommands.class
+                    || !Migrations.due(commands, from, to).isEmpty();
+        } catch (NoSuchMethodException e) {
+            throw new LinkageError("SqliteCommands declares levelChanged", e);
+        }
+    }
+
+    @Override
+    public void run() {
+        Closeable cleanup = () -> ScratchDirectory.delete(directory);
+        try (cleanup) {
+            Path copy = Files.createDirectory(directory).resolve("trial.db");
+            copyTo(copy);
+            changeLevel(copy);
+            try (SQLiteConnection db = Sqlite.connect(copy)) {
+                IntegrityCheck.run(db, LevelTrial::requireNoInterrupt);
+            }
+            requireNoInterrupt(); // the application may have caught it
+        } catch (IOException | SQLException e) {
+            throw new IllegalStateException("the trial on a copy of " + file + " failed: " + e, e);
+        } catch (CorruptStateException e) { // the node must not rebuild the real database
+            throw new IllegalStateException(e.getMessage(), e.getCause());
+        }
+    }
+
+    private void copyTo(Path copy) throws IOException, SQLException {
+        requireNoInterrupt();
+        SQLiteConfig config = new SQLiteConfig();
+        config.setReadOnly(true);
+        try (SQLiteConnection source = new GuardedConnection(file.toUri().toString(), config)) {
+            source.setAutoCommit(false);
+            Sqlite.execute(source, "SELECT 1 FROM balsa_records"); // pins the state, or each commit restarts the copy
+            Sqlite.backUp(source, copy, () -> {});
+        }
+        requireNoInterrupt();
+    }
+
+    private void changeLevel(Path copy) {
+        try (SqliteStateMachine machine = new SqliteStateMachine(copy, new Interruptible(commands))) {
+            machine.open((key, value) -> {});
+            machine.levelChanged(from, to);
+            machine.commit(new RecordChanges(false, List.of(), Map.of()));
+        }
+    }
+
+    private static void requireNoInterrupt() throws InterruptedIOException {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new InterruptedIOException("the trial was interrupted");
+        }
+    }
+
+    /** The application's code for a change of level, on connections that notice an interrupt. */
+    private record Interruptible(SqliteCommands commands) implements SqliteCommands {
+
+        @Override
+        public void configure(Connection db) throws SQLException {
+            ProgressHandler.setHandler(db, INSTRUCTIONS_PER_POLL, new ProgressHandler() {
+                @Override
+                protected int progress() {
+                    return Thread.currentThread().isInterrupted() ? 1 : 0;
+                }
+            });
+            new TimeFunction().defineIfTimed(db, commands); // it has no value in the real run either
+            commands.configure(db);
+        }
+
+        @Override
+        public Map<Integer, SqliteMigration> migrations() {
+            return commands.migrations();
+        }
+
+        @Override
+        public void levelChanged(Connection db, int from, int to) throws SQLException {
+            commands.levelChanged(db, from, to);
+        }
+
+        @Override
+        public byte[] apply(Connection db, Command command) {
+            throw new UnsupportedOperationException("a trial applies no command");
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.balsa.raft.sqlite;
+
+import static io.balsa.raft.sqlite.Script.query;
+import static io.balsa.raft.sqlite.Script.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.runtime.state.ApplyScope;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class LevelTrialTest {
+
+    private static final String SCHEMA =
+            "CREATE TABLE t (a, b); CREATE INDEX i ON t (a); INSERT INTO t VALUES (1, 2), (1, 3)";
+    private static final String EDIT = "PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = ";
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void enterLevel() {
+        ApplyScope.enter(5);
+    }
+
+    @AfterEach
+    void leaveLevel() {
+        ApplyScope.leave();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "UPDATE t SET b = 0; CREATE UNIQUE INDEX u ON t (a)",
+                EDIT + "'CREATE INDEX i ON t (b)' WHERE name = 'i'",
+                EDIT + "'CREATE nonsense' WHERE name = 't'"
+            })
+    void aBadMigrationFailsOnlyTheTrial(String sql) {
+        try (SqliteStateMachine machine = migrating(db -> Script.update(db, sql))) {
+            Runnable trial = machine.levelTrial(1, 2).orElseThrow();
+
+            assertThatThrownBy(trial::run)
+                    .isExactlyInstanceOf(IllegalStateException.class)
+                    .hasMessageContaining("[SQLITE_CO");
+
+            assertThat(run(machine, "SELECT b FROM t")).isEqualTo("2,3");
+            assertThat(directory.resolve("test.db-balsa/copies")).isEmptyDirectory();
+            machine.clear();
+            assertThat(directory.resolve("test.db-balsa/corrupt")).doesNotExist();
+        }
+    }
+
+    @Test
+    void levelChangedIsTriedToo() {
+        Script failing = new Script("", SCHEMA) {
+            @Override
+            public void levelChanged(Connection db, int from, int to) throws SQLException {
+                update(db, "DROP TABLE missing");
+            }
+        };
+        try (SqliteStateMachine machine = failing.strict(file())) {
+            assertThatThrownBy(machine.levelTrial(1, 2).orElseThrow()::run).hasMessageContaining("no such table");
+        }
+    }
+
+    @Test
+    void aLevelWithoutCodeNeedsNoTrial() {
+        try (SqliteStateMachine machine = migrating(db -> {})) {
+            assertThat(machine.levelTrial(2, 3)).isEmpty();
+        }
+    }
+
+    @Test
+    void theTrialSeesWhatTheRealRunSees() {
+        List<String> seen = new ArrayList<>();
+        try (SqliteStateMachine machine =
+                migrating(db -> seen.add(Script.rows(db, "DELETE FROM t RETURNING rowid, random()")))) {
+            machine.levelTrial(1, 2).orElseThrow().run();
+            machine.levelChanged(1, 2);
+
+            assertThat(seen.get(0)).isNotEmpty().isEqualTo(seen.get(1));
+        }
+    }
+
+    @Test
+    void queriesGoOnUntilAnEndlessTrialIsInterrupted() {
+        CompletableFuture<Boolean> started = new CompletableFuture<>();
+        try (SqliteStateMachine machine = migrating(db -> {
+            started.complete(true);
+            Script.rows(db, "WITH RECURSIVE n AS (SELECT 1 UNION ALL SELECT 1 FROM n) SELECT count(*) FROM n");
+        })) {
+            FutureTask<Boolean> trial =
+                    new FutureTask<>(machine.levelTrial(1, 2).orElseThrow(), true);
+            Thread thread = new Thread(trial);
+            thread.start();
+            started.join();
+
+            String rows = query(machine, "SELECT b FROM t");
+            thread.interrupt();
+
+            assertThat(rows).isEqualTo("2,3");
+            assertThatThrownBy(trial::get).hasMessageContaining("SQLITE_INTERRUPT");
+            assertThat(directory.resolve("test.db-balsa/copies")).isEmptyDirectory();
+        }
+    }
+
+    private SqliteStateMachine migrating(SqliteMigration migration) {
+        return new Script("", SCHEMA) {
+            @Override
+            public Map<Integer, SqliteMigration> migrations() {
+                return Map.of(2, migration);
+            }
+        }.strict(file());
+    }
+
+    private Path file() {
+        return directory.resolve("test.db");
+    }
+}
