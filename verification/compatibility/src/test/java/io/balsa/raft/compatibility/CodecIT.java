@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.compatibility.driver.DocumentStore;
 import io.balsa.raft.compatibility.driver.PriceServer;
+import io.balsa.raft.compatibility.driver.Shop;
 import io.balsa.raft.compatibility.driver.TypedBank;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import java.io.IOException;
@@ -133,6 +134,16 @@ class CodecIT {
             Path home = directory.resolve(build.name());
             try (Program store = new Program(build, home, DocumentStore.class, List.of(home.toString()))) {
                 store.awaitOk();
+            }
+        }
+    }
+
+    @Test
+    @DisplayName("takes snapshots of a large state with object ids, as the third release did")
+    void snapshotsObjectIds(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
+        for (Build build : List.of(Build.sinceThirdRelease().get(0), CURRENT)) {
+            try (Program shop = new Program(build, directory, Shop.class, List.of(directory.toString()))) {
+                shop.awaitOk();
             }
         }
     }

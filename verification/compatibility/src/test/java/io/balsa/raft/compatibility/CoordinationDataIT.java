@@ -67,7 +67,12 @@ class CoordinationDataIT {
     @DisplayName("shares the revoked leases of library level 4 with it, in a snapshot and in the log")
     void sharesRevokedLeases(Build writer, Build reader) throws IOException {
         cluster = new MixedCluster(Server.Kind.MEMORY_NODE, CoordinationServer.class, 1, directory);
-        cluster.bootstrap(writer, List.of());
+        // A new cluster of this build would start at a higher level.
+        cluster.bootstrap(writer.equals(CURRENT) ? reader : writer, List.of());
+        if (writer.equals(CURRENT)) {
+            cluster.kill(1);
+            cluster.start(1, writer);
+        }
         try (RaftClient client = Client.connect(cluster.endpoint(1).toString())) {
             Coordinator owner = Coordinator.of(client.group(0)); // closing it would end its leases
             for (String key : List.of("a", "b", "c")) {

@@ -36,6 +36,13 @@ class SqliteRulesIT {
     private static final String TEMPORARY_TABLE = "CREATE TEMP TABLE work AS SELECT 2 AS n;"
             + " INSERT OR IGNORE INTO t (id, n) SELECT n, n FROM work; DROP TABLE work";
 
+    /** Each row names its predecessor, except at library level 4. */
+    private static final String CHAIN =
+            "DROP TABLE IF EXISTS steps; CREATE TABLE steps (id INTEGER PRIMARY KEY AUTOINCREMENT, previous);"
+                    + " INSERT INTO steps (previous) SELECT last_insert_rowid() FROM json_each('[1, 2, 3]')";
+
+    private static final String PREDECESSORS = "SELECT group_concat(previous ORDER BY id) FROM steps";
+
     /** Like all commands here, they can be repeated, because a proposal is retried after an unknown outcome. */
     private static final List<String> HARMLESS_COMMANDS = List.of(
             "PRAGMA temp_store = DEFAULT; PRAGMA cache_size = -8000; PRAGMA no_such_pragma",
@@ -84,14 +91,41 @@ class SqliteRulesIT {
     void versionsAgreeAtLevelFour(Build writer, Build reader) throws IOException {
         setup = Setup.PLAIN;
         peers = LocalCluster.freeAddresses(1);
-        start(1, writer);
+        // A new cluster of this build would start at a higher level.
+        start(1, writer.equals(CURRENT) ? reader : writer);
         servers.get(1).run("activate", "4", "1");
+        if (writer.equals(CURRENT)) {
+            restartWithoutDatabase(1, writer);
+        }
         proposeWhatLevelFourChanges();
+        propose(CHAIN);
         expect(NUMBERS, "2 3 failed=2");
+        expect(PREDECESSORS, "0,0,0");
 
         restartWithoutDatabase(1, reader);
 
         expect(NUMBERS, "2 3 failed=2");
+        expect(PREDECESSORS, "0,0,0");
+    }
+
+    @Test
+    @DisplayName("an AUTOINCREMENT table gets the rows of the third release again at library level 5")
+    void levelFiveStoresWhatTheThirdReleaseDid() throws IOException {
+        setup = Setup.PLAIN;
+        peers = LocalCluster.freeAddresses(1);
+        start(1, Build.sinceThirdRelease().get(0));
+        propose(CHAIN);
+        expect(PREDECESSORS, "0,1,2");
+        restartWithoutDatabase(1, CURRENT);
+        servers.get(1).run("activate", "4", "1");
+        propose(CHAIN);
+
+        servers.get(1).run("activate", "5", "1");
+        proposeWhatLevelFourChanges();
+        propose(CHAIN);
+
+        expect(NUMBERS, "2 3 failed=2");
+        expect(PREDECESSORS, "0,1,2");
     }
 
     @Test

@@ -40,8 +40,7 @@ class StoredDataIT {
     private MixedCluster cluster;
 
     /**
-     * A host has format 3 and each kind of database, and the node has format 2. {@code CompatibilityIT} covers format 1. Only the
-     * second release's upgrade is followed by the activation of a level.
+     * A host has format 3 and each kind of database, and the node has format 2. {@code CompatibilityIT} covers format 1.
      */
     static List<Arguments> inCi() throws IOException {
         return List.of(
