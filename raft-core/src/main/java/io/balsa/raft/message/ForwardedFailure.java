@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param id the proposal's id
  * @param leader the current leader, if the reason is {@link Reason#NOT_LEADER} and the replying server knows it
- * @param message what the state machine threw; empty for other failures, and below library level 5
+ * @param message what the state machine threw; empty for other failures
  */
 public record ForwardedFailure(
         long term, NodeId from, NodeId to, ForwardId id, Reason reason, Optional<NodeId> leader, String message)
@@ -19,7 +19,7 @@ public record ForwardedFailure(
     }
 
     /**
-     * The reason and its wire code. All but {@link #UNKNOWN} mean that the proposal has no effect.
+     * The reason and its wire code. All but {@link #UNKNOWN} and {@link #STOPPED} mean that the proposal has no effect.
      */
     public enum Reason {
         /** The proposal may have been appended, and the replying server will not learn its outcome. */
@@ -35,7 +35,9 @@ public record ForwardedFailure(
         /** The replying server's disk is full. */
         DISK_FULL(5),
         /** The state machine has failed the command. Sent only from library level 5. */
-        FAILED(6);
+        FAILED(6),
+        /** The state machine has stopped the replying server, so the outcome is unknown. Sent only from library level 5. */
+        STOPPED(7);
 
         private final int code;
 
@@ -45,6 +47,10 @@ public record ForwardedFailure(
 
         int code() {
             return code;
+        }
+
+        boolean hasMessage() {
+            return this == FAILED || this == STOPPED;
         }
 
         static Reason ofCode(int code) {

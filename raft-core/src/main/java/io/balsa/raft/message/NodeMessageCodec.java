@@ -13,8 +13,7 @@ import java.util.Optional;
  * The part of {@link MessageCodec} for {@link NodeMessage}s, whose kinds start at {@value #FIRST_KIND}. The record's
  * components follow the header in order. A proposal id is written as incarnation and number. A position is written as
  * index and term. An entry kind or a reason takes one byte. An optional server is its id or 0. A byte array is preceded
- * by its length (u32). A snapshot is written as in an {@link InstallSnapshot}. A final text is a byte array in UTF-8,
- * and is left out if it is empty.
+ * by its length (u32). A snapshot is written as in an {@link InstallSnapshot}. A text is a byte array in UTF-8.
  */
 final class NodeMessageCodec {
 
@@ -40,15 +39,7 @@ final class NodeMessageCodec {
         return switch (kind) {
             case FORWARDED_PROPOSAL -> new ForwardedProposal(term, from, to, id(in), kindOf(in.get()), bytes(in));
             case FORWARDED_RESULT -> new ForwardedResult(term, from, to, id(in), MessageCodec.position(in), bytes(in));
-            case FORWARDED_FAILURE ->
-                new ForwardedFailure(
-                        term,
-                        from,
-                        to,
-                        id(in),
-                        ForwardedFailure.Reason.ofCode(in.get()),
-                        optionalNodeId(in.getLong()),
-                        in.hasRemaining() ? text(in) : "");
+            case FORWARDED_FAILURE -> forwardedFailure(term, from, to, in);
             case HASH_REPORT ->
                 new HashReport(term, from, to, MessageCodec.notNegative(in.getLong()), in.getLong(), in.getLong());
             case HASH_REQUEST -> new HashRequest(term, from, to, MessageCodec.notNegative(in.getLong()));
@@ -90,11 +81,18 @@ final class NodeMessageCodec {
         return kind;
     }
 
+    private static ForwardedFailure forwardedFailure(long term, NodeId from, NodeId to, ByteBuffer in) {
+        ForwardId id = id(in);
+        ForwardedFailure.Reason reason = ForwardedFailure.Reason.ofCode(in.get());
+        return new ForwardedFailure(
+                term, from, to, id, reason, optionalNodeId(in.getLong()), reason.hasMessage() ? text(in) : "");
+    }
+
     private static String text(ByteBuffer in) {
         byte[] bytes = bytes(in);
         String text = new String(bytes, StandardCharsets.UTF_8);
-        if (text.isEmpty() || !Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))) {
-            throw new MalformedMessageException("a text is empty, or is not UTF-8");
+        if (!Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))) {
+            throw new MalformedMessageException("a text is not UTF-8");
         }
         return text;
     }
@@ -154,7 +152,7 @@ final class NodeMessageCodec {
                     .putLong(reply.id().number())
                     .put((byte) reply.reason().code())
                     .putLong(reply.leader().map(NodeId::value).orElse(0L));
-            if (text.length > 0) {
+            if (reply.reason().hasMessage()) {
                 out.putInt(text.length).put(text);
             }
             parts = List.of(out.flip());

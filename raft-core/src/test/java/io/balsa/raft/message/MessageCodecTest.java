@@ -109,6 +109,9 @@ class MessageCodecTest {
                         new ForwardedFailure(5, ONE, TWO, FORWARDED, Reason.UNKNOWN, Optional.empty()),
                         "0142" + TERM_FROM_TO_HEX + FORWARDED_HEX + "00" + "0000000000000000"),
                 Arguments.of(
+                        new ForwardedFailure(5, ONE, TWO, FORWARDED, Reason.FAILED, Optional.empty(), "no"),
+                        "0142" + TERM_FROM_TO_HEX + FORWARDED_HEX + "06" + "0000000000000000" + "00000002" + "6e6f"),
+                Arguments.of(
                         new HashReport(/* term= */ 5, ONE, TWO, /* index= */ 7, /* hash= */ -3, /* incarnation= */ -2),
                         "0144" + TERM_FROM_TO_HEX + "0000000000000007" + "fffffffffffffffd" + "fffffffffffffffe"),
                 Arguments.of(new ReplacementRequest(5, ONE, TWO, SNAPSHOT), "0148" + TERM_FROM_TO_HEX + SNAPSHOT_HEX),

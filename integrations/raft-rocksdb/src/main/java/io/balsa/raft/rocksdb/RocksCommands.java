@@ -10,7 +10,8 @@ import org.rocksdb.RocksDBException;
 public interface RocksCommands {
 
     /**
-     * Applies a command deterministically. Let a {@link RocksDBException} propagate: the other nodes do not get it.
+     * Applies a command deterministically. Let a {@link RocksDBException} propagate: the other nodes do not get it. Throw a
+     * {@link io.balsa.raft.CommandFailedException} only before the first write, because the adapter undoes nothing.
      *
      * @return the result for the proposer; never null
      */

@@ -66,6 +66,7 @@ final class GroupSessionTest implements Environment {
         "UNKNOWN MALFORMED, OutcomeUnknownException, 1, 1",
         "INVALID, ProposalRefusedException, 1, 1",
         "UNKNOWN INVALID, OutcomeUnknownException, 1, 1",
+        "UNKNOWN FAILED, ProposalRefusedException, 1, 1",
         "FORBIDDEN, RequestRejectedException, 1, 1",
         "UNKNOWN FORBIDDEN, OutcomeUnknownException, 1, 1",
         "GARBAGE, OutcomeUnknownException, 1, 1",
@@ -198,6 +199,7 @@ final class GroupSessionTest implements Environment {
             case "EXECUTED" -> ok(item, new SessionAnswer.Executed(commands.size(), 1, false, new byte[0]));
             case "DROPPED" -> ok(item, new SessionAnswer.ResultDropped(1, 1));
             case "CLOSED" -> ok(item, new SessionAnswer.Closed());
+            case "FAILED" -> Reply.of(item, Reply.Status.INVALID, "the command failed with code 19: duplicate");
             case "GARBAGE" -> Reply.of(item, Reply.Status.OK, next);
             case "UNKNOWN", "INVALID", "FORBIDDEN", "OTHER_HISTORY" -> Reply.of(item, Reply.Status.valueOf(next), next);
             default -> ok(item, new SessionAnswer.Refused(SessionRefusal.valueOf(next)));

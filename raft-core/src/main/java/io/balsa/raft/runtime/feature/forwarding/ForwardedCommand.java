@@ -31,7 +31,7 @@ final class ForwardedCommand extends Proposal {
 
     @Override
     public void beforeStop(RaftException failure) {
-        intake.explain(request, ForwardedFailure.Reason.UNKNOWN, failure);
+        intake.explain(request, ForwardedFailure.Reason.STOPPED, failure);
     }
 
     @Override

@@ -204,10 +204,8 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
         }
         return switch (reply.reason()) {
             case UNKNOWN ->
-                new OutcomeUnknownException(
-                        reply.message().isEmpty()
-                                ? "the leader cannot report the outcome of the forwarded command"
-                                : reply.message());
+                new OutcomeUnknownException("the leader cannot report the outcome of the forwarded command");
+            case STOPPED -> new OutcomeUnknownException(reply.message());
             case FAILED ->
                 FailedCommands.parse(reply.message())
                         .orElseGet(() -> refused(ProposalRefusedException.Reason.INVALID, reply.message()));
