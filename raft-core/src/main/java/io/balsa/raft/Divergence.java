@@ -5,15 +5,15 @@ import java.util.Objects;
 
 /**
  * Reports that a server's state machine returned different results from the majority for the same commands. Causes
- * include nondeterminism, faulty memory and state corrupted by an earlier application version.
+ * include nondeterminism, faulty memory and a build that changes results without a new {@link RaftConfig#resultsVersion}.
  *
- * <p>At every multiple of {@link RaftConfig#divergenceInterval}, each server sends the leader a hash of all commands
+ * <p>At every multiple of {@link RaftConfig#divergenceInterval}, and when commands pause, each server sends the leader a hash of all commands
  * and results so far. A server whose hash differs from a majority of voters is logged, with the first differing index,
  * and <em>quarantined</em>: it still votes and replicates, but gives up leadership and fails requests to its state
  * machine with {@link StateDivergedException}. See {@link RaftNode#divergences}.
  *
- * <p>Only differences visible in results are detected. A server restored from a snapshot that was taken with the check
- * disabled is not compared.
+ * <p>Only differences visible in results are detected. If no majority agrees, no server is quarantined, and health reports
+ * {@link RaftHealth.Kind#REPLICAS_DIFFER}.
  *
  * @param server the quarantined server
  * @param firstIndex the lower bound for the index of the first differing result

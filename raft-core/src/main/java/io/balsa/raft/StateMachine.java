@@ -23,8 +23,11 @@ public interface StateMachine {
      * Applies a committed command. A restart replays the commands after the latest snapshot, so a state machine must
      * start empty or from {@link #restore}. To keep data across restarts, implement {@link DurableStateMachine}.
      *
-     * <p>Report an invalid command through the result. An exception stops the node, because its state may now differ
-     * from that of the other servers.
+     * <p>Results are hashed and compared between servers, and a server whose results differ is {@linkplain Divergence quarantined}.
+     * A build that changes any result, even the wording of a message, needs a new {@link RaftConfig#resultsVersion}.
+     *
+     * <p>Report an invalid command through the result, or undo its changes and throw {@link CommandFailedException}. Any other
+     * exception stops the node, because its state may now differ from that of the other servers.
      *
      * @return the result for the proposer on this node; may be empty, never null
      */

@@ -12,6 +12,7 @@ public sealed interface NodeMessage extends Message
                 HashRequest,
                 HashReply,
                 StateDiverged,
+                VersionReport,
                 ReplacementRequest,
                 ChunkRequest,
                 SnapshotChunk {
@@ -47,6 +48,9 @@ public sealed interface NodeMessage extends Message
 
         /** A node's state machine has diverged from the majority. */
         void onStateDiverged(StateDiverged verdict);
+
+        /** A node reports the versions of its results and its database engine. */
+        void onVersionReport(VersionReport report);
 
         /** A node needs a snapshot in place of its corrupt one. */
         void onReplacementRequest(ReplacementRequest request);

@@ -43,7 +43,7 @@ final class NodeMessageCodec {
             case HASH_REPORT ->
                 new HashReport(term, from, to, MessageCodec.notNegative(in.getLong()), in.getLong(), in.getLong());
             case HASH_REQUEST -> new HashRequest(term, from, to, MessageCodec.notNegative(in.getLong()));
-            case HASH_REPLY -> new HashReply(term, from, to, in.getLong(), bytes(in));
+            case HASH_REPLY -> ReleasedEncodings.contentOf(new HashReply(term, from, to, in.getLong(), bytes(in)));
             case STATE_DIVERGED -> stateDiverged(term, from, to, in);
             case REPLACEMENT_REQUEST -> new ReplacementRequest(term, from, to, MessageCodec.snapshot(in));
             case CHUNK_REQUEST -> new ChunkRequest(term, from, to, MessageCodec.snapshot(in), in.getLong());
@@ -98,7 +98,7 @@ final class NodeMessageCodec {
     }
 
     /** Checks the length before allocating, so that a corrupt one cannot exhaust memory. */
-    private static byte[] bytes(ByteBuffer in) {
+    static byte[] bytes(ByteBuffer in) {
         int length = in.getInt();
         if (length < 0 || length > in.remaining()) {
             throw new MalformedMessageException(
@@ -181,6 +181,11 @@ final class NodeMessageCodec {
                     .putInt(reply.span().length)
                     .put(reply.span())
                     .flip());
+        }
+
+        @Override
+        public void onVersionReport(VersionReport report) {
+            onHashReply(ReleasedEncodings.carrierOf(report));
         }
 
         @Override

@@ -22,6 +22,7 @@ import java.util.Optional;
  *   <tr><td>LevelProbe</td><td>PreVote</td><td>a term from 2^61</td></tr>
  *   <tr><td>LevelReply</td><td>PreVoteReply</td><td>a request term from 2^61; granted, or without a stamp</td></tr>
  *   <tr><td>HistoryRefusal</td><td>PreVoteReply</td><td>a request term from 2^61; refused, with a stamp</td></tr>
+ *   <tr><td>VersionReport</td><td>HashReply</td><td>the incarnation -2^63</td></tr>
  *   <tr><td>AddressAnnouncement</td><td>HashReply</td><td>group -100</td></tr>
  *   <tr><td>Greeting, GreetingReply</td><td>HashReply</td><td>group -101</td></tr>
  * </table>
@@ -44,6 +45,7 @@ public final class ReleasedEncodings {
     static final long FIRST_REMOVAL_NONCE = 1L << 60;
     static final long FIRST_LEVEL_NONCE = 1L << 61;
 
+    private static final long VERSIONS = Long.MIN_VALUE;
     private static final long ADDRESS = 1;
     private static final long ADDRESS_AND_QUESTION = 2;
     private static final long GREETING = 1;
@@ -93,6 +95,33 @@ public final class ReleasedEncodings {
                 ? new RemovalReply(
                         carrier.term(), carrier.from(), carrier.to(), nonce, carrier.granted(), carrier.removedAt())
                 : carrier;
+    }
+
+    // --- in a reply that no leader has asked for ---
+
+    /** Earlier releases read the content as valid hashes from index 1 on, and then ignore them, because the incarnation is unknown. */
+    static HashReply carrierOf(VersionReport report) {
+        byte[] engine = report.engineVersion().getBytes(UTF_8);
+        int words = 4 + (engine.length + Long.BYTES - 1) / Long.BYTES;
+        ByteBuffer out = ByteBuffer.allocate(words * Long.BYTES).putLong(1);
+        out.putLong(report.incarnation()).putLong(report.unknownInEpoch()).putInt(report.resultsVersion());
+        out.putInt(engine.length).put(engine);
+        return new HashReply(report.term(), report.from(), report.to(), VERSIONS, out.array());
+    }
+
+    static NodeMessage contentOf(HashReply carrier) {
+        if (carrier.incarnation() != VERSIONS) {
+            return carrier;
+        }
+        ByteBuffer in = ByteBuffer.wrap(carrier.span()).position(Long.BYTES);
+        return new VersionReport(
+                carrier.term(),
+                carrier.from(),
+                carrier.to(),
+                in.getLong(),
+                in.getLong(),
+                in.getInt(),
+                new String(NodeMessageCodec.bytes(in), UTF_8));
     }
 
     // --- in reserved groups ---

@@ -620,6 +620,12 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
                 Objects.requireNonNull(wanted, "levels");
                 return ask(node -> node.askGroupState(coordinator -> coordinator.activate(wanted)));
             }
+
+            @Override
+            public CompletableFuture<Void> acceptDivergence() {
+                return ask(node -> node.askGroupState(GroupStateCoordinator::acceptDivergence))
+                        .thenAccept(levels -> {});
+            }
         };
     }
 
@@ -739,7 +745,13 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
 
     @Override
     public RaftMetrics metrics() {
-        return meter.read(status(), members(), queues());
+        return meter.read(status(), members(), queues(), firstDifferingIndex());
+    }
+
+    @Override
+    public long firstDifferingIndex() {
+        RunningNode node = running;
+        return node == null ? 0 : node.replica.divergence.firstDifferingIndex();
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.balsa.raft.core.Bootstrapping;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.message.NodeMessage;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NodeParts;
@@ -85,6 +86,7 @@ import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.snapshot.SnapshotReceiver;
 import io.balsa.raft.runtime.state.Checkpoint;
 import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.state.HashEpoch;
 import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.runtime.state.ResultHashes;
@@ -389,16 +391,42 @@ final class ReplicaAssembly {
     }
 
     private DivergenceMonitor divergenceMonitor() {
+        String engine = parts.stateMachine() instanceof DurableStateMachine durable ? durable.engineVersion() : "";
+        DivergenceLog divergenceLog = new DivergenceLog(identity, publisher, parts.stateMachine());
         return new DivergenceMonitor(
-                core,
-                parts.config(),
-                quarantine,
-                sender::sendNodeMessage,
-                new DivergenceLog(identity, publisher, parts.stateMachine()),
-                apply::requestFullCycle,
-                successor -> {
-                    var unused = consensus.transfer(successor);
-                });
+                core, parts.config(), engine, replicated.hashes(), quarantine, divergenceLog, new ComparedReplica());
+    }
+
+    private final class ComparedReplica implements DivergenceMonitor.Replica {
+        @Override
+        public void send(NodeMessage message) {
+            sender.sendNodeMessage(message);
+        }
+
+        @Override
+        public void flush() {
+            sender.flush();
+        }
+
+        @Override
+        public void wakeApply() {
+            apply.requestFullCycle();
+        }
+
+        @Override
+        public void transfer(Optional<NodeId> successor) {
+            var unused = consensus.transfer(successor);
+        }
+
+        @Override
+        public GroupState groupState() {
+            return groupLog.latest();
+        }
+
+        @Override
+        public void append(HashEpoch epoch, Cycle cycle) {
+            groupState.appendIfSettled(epoch, cycle);
+        }
     }
 
     private void onCheckpoint(Checkpoint checkpoint) {
@@ -598,7 +626,12 @@ final class ReplicaAssembly {
     private ReplicatedState replicatedState(SupportedLevels levels) {
         ReplicatedState state = new ReplicatedState(
                 parts.stateMachine(),
-                new ResultHashes(parts.config().divergenceInterval(), quarantine, this::onCheckpoint),
+                new ResultHashes(
+                        parts.config().divergenceInterval(),
+                        parts.config().resultsVersion(),
+                        quarantine,
+                        this::onCheckpoint,
+                        wakeConsensus),
                 levels,
                 parts.options().sessionLimits());
         state.time().warnTo(warning -> parts.log().warn("{}", warning));

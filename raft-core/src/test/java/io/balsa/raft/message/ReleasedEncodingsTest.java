@@ -56,6 +56,17 @@ final class ReleasedEncodingsTest {
     }
 
     @Test
+    void aVersionReportIsAValidSpanOfAnUnknownIncarnation() {
+        String span = "0000000000000001" + "0000000000000005" + "ffffffffffffffff" + "00000007" + "00000002"
+                + "6162000000000000";
+
+        assertFrame(
+                new VersionReport(0, ONE, TWO, 5, -1, 7, "ab"),
+                "",
+                HASH_REPLY + "8000000000000000" + "00000028" + span);
+    }
+
+    @Test
     void anAddressAnnouncementKeepsItsFrames() {
         for (boolean asksBack : List.of(false, true)) {
             AddressAnnouncement announcement = new AddressAnnouncement("h:1", asksBack);

@@ -108,7 +108,10 @@ final class ApplyAllTest {
         for (int i = 0; i < futures.size(); i++) {
             assertThat(futures.get(i).getNow(null).result()).containsExactly(i);
         }
-        List<HashReport> reports = cluster.sent(HashReport.class);
+        long lastIndex = futures.get(19).join().index();
+        List<HashReport> reports = cluster.sent(HashReport.class).stream()
+                .filter(report -> report.index() == lastIndex)
+                .toList();
         assertThat(reports).extracting(HashReport::from).contains(ONE, THREE);
         assertThat(reports)
                 .extracting(HashReport::hash)

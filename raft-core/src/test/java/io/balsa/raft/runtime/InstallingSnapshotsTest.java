@@ -24,6 +24,7 @@ import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.InstallSnapshotReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.SnapshotBytes;
+import io.balsa.raft.message.VersionReport;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -237,7 +238,9 @@ class InstallingSnapshotsTest {
         node.receive(chunk(500, content.length));
 
         List<Message> sent = node.transport.takeSent();
-        assertThat(sent).containsExactly(new AppendEntriesAccepted(3, ONE, TWO, 100, storeId()));
+        assertThat(sent)
+                .filteredOn(message -> !(message instanceof VersionReport))
+                .containsExactly(new AppendEntriesAccepted(3, ONE, TWO, 100, storeId()));
         assertThat(node.node.snapshots().latest()).hasValue(snapshot);
         assertThat(node.status().appliedIndex()).isEqualTo(100);
         assertThat(node.status().membership()).isEqualTo(LATER);

@@ -59,7 +59,7 @@ final class SteppedCluster implements AutoCloseable {
     final List<Message> sent = new ArrayList<>();
     final List<Frame> lost = new ArrayList<>();
     Predicate<Message> loses = message -> false;
-    SupportedLevels levels = SupportedLevels.DEFAULT; // of the nodes that start from now on
+    SupportedLevels levels; // of the nodes that start from now on
     final Map<Long, CommandValidator> validators = new TreeMap<>();
     private final RaftConfig config;
     private final Membership founding;
@@ -145,6 +145,11 @@ final class SteppedCluster implements AutoCloseable {
     }
 
     SteppedCluster(Membership founding, RaftConfig config, UnaryOperator<NodeParts> customize) {
+        this(founding, config, SupportedLevels.DEFAULT, customize);
+    }
+
+    SteppedCluster(Membership founding, RaftConfig config, SupportedLevels levels, UnaryOperator<NodeParts> customize) {
+        this.levels = levels;
         this.customize = customize;
         this.config = config;
         this.founding = founding;

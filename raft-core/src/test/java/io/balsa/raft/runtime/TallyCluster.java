@@ -9,6 +9,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.event.EventEmitter;
@@ -41,11 +42,12 @@ final class TallyCluster implements AutoCloseable {
     static final class Tally implements StateMachine {
         private LongPredicate errsAt = index -> false;
         private long count;
+        private int extraBytes; // in each result
 
         @Override
         public byte[] apply(Command command) {
             count += errsAt.test(command.index()) ? 1000 : 1;
-            return ByteBuffer.allocate(Long.BYTES).putLong(count).array();
+            return ByteBuffer.allocate(Long.BYTES + extraBytes).putLong(count).array();
         }
 
         /** From now on it is wrong at these indexes. */
@@ -94,6 +96,13 @@ final class TallyCluster implements AutoCloseable {
             attach();
         }
 
+        /** Restarts the server with these settings, and with results whose length depends on their version. */
+        void deploy(RaftConfig config) {
+            stop();
+            deployed.put(NodeId.of(id), config);
+            start();
+        }
+
         void wipe() {
             stepped.wipe(id);
         }
@@ -104,16 +113,22 @@ final class TallyCluster implements AutoCloseable {
 
     private final String name = "stepped-" + CLUSTERS.incrementAndGet();
     private final Map<NodeId, Tally> tallies = new HashMap<>();
+    private final Map<NodeId, RaftConfig> deployed = new HashMap<>();
     private final CapturedLog log = CapturedLog.ofWarnings();
     private final SteppedCluster stepped;
     private final List<Server> servers;
 
     TallyCluster(int size, RaftConfig config) {
+        this(size, config, SupportedLevels.DEFAULT);
+    }
 
+    TallyCluster(int size, RaftConfig config, SupportedLevels levels) {
         long[] ids = LongStream.rangeClosed(1, size).toArray();
         Membership voters = SteppedNode.voters(ids);
-        stepped = new SteppedCluster(voters, config, parts -> {
+        stepped = new SteppedCluster(voters, config, levels, parts -> {
             Tally tally = new Tally();
+            RaftConfig own = deployed.getOrDefault(parts.self(), config);
+            tally.extraBytes = own.resultsVersion();
             tallies.put(parts.self(), tally);
             return new NodeParts(
                     name,
@@ -122,7 +137,7 @@ final class TallyCluster implements AutoCloseable {
                     tally,
                     parts.storage(),
                     parts.transport(),
-                    config,
+                    own,
                     Runnable::run,
                     new EventEmitter(parts.self()),
                     NodeParts.Options.DEFAULT);
@@ -130,6 +145,10 @@ final class TallyCluster implements AutoCloseable {
         servers = LongStream.of(ids).mapToObj(Server::new).toList();
         lose(message -> false);
         advance(Duration.ofSeconds(4)); // long enough for a leader to be elected and to record the store ids
+    }
+
+    void supportAllLevels() {
+        stepped.levels = SupportedLevels.DEFAULT;
     }
 
     Server server(long id) {

@@ -13,6 +13,7 @@ import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.NodeMessage;
 import io.balsa.raft.message.SnapshotChunk;
+import io.balsa.raft.message.VersionReport;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
@@ -33,10 +34,10 @@ public record Sender(Transport transport, Probe probe, Function<Message, byte[]>
         probe.onSent(message);
     }
 
-    /** Sends and flushes. Hash reports are frequent and not urgent, so they wait for the next flush. */
+    /** Sends and flushes. Reports of hashes and versions are not urgent, so they wait for the next flush. */
     public void sendNodeMessage(NodeMessage message) {
         send(message);
-        if (!(message instanceof HashReport)) {
+        if (!(message instanceof HashReport || message instanceof VersionReport)) {
             flush();
         }
     }

@@ -376,13 +376,14 @@ public final class Database {
                     position.membershipIndex(),
                     position.membership(),
                     replicated.group(),
-                    state.quarantine().divergence());
+                    state.quarantine().divergence(),
+                    replicated.hashes().savedSeal());
             savedAsQuarantined = replica.divergence().isPresent();
             SavedState.Progress progress = new SavedState.Progress(
                     position.last(),
                     currentTerm.getAsLong(),
                     position.meanEntryBytes(),
-                    replicated.savedHashes(),
+                    replicated.hashes().save(),
                     replicated.time().now());
             return new SavedState(progress, replica, replicated.sessions());
         }

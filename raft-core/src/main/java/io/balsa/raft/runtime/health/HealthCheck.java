@@ -69,9 +69,6 @@ public final class HealthCheck {
         if (diskStalled) {
             report(Kind.DISK_STALLED, "the disk has been stalled for " + oldestWrite.toMillis() + " ms");
         }
-        for (Divergence divergence : divergences) {
-            report(Kind.DIVERGED, "the state machine of " + divergence.server() + " has diverged: " + divergence);
-        }
         boolean current = checkProgress() && (!diskStalled || watchdog.hasWorkingDisk());
         members.forEach(this::checkPeer);
         watchdog.stalls().forEach(stall -> report(Kind.STALLED, stall));

@@ -1,7 +1,7 @@
 package io.balsa.raft.runtime.state;
 
 /**
- * This node's result hash at a checkpoint index.
+ * This node's result hash at an index where replicas are compared.
  *
  * @param incarnation see {@link Quarantine#incarnation}
  * @param span the hashes leading up to {@code index}

@@ -30,6 +30,7 @@ import java.util.TreeMap;
  * @param policyPaused whether an operator has paused the membership policy; only with
  *     {@link LibraryFeature#POLICY_PAUSE}
  * @param pinnedFormat whether the group's {@link #valueFormat} differs from the default format of its library level
+ * @param hashEpoch changes only with {@link LibraryFeature#HASH_RESTARTS}
  */
 public record GroupState(
         Levels levels,
@@ -38,7 +39,8 @@ public record GroupState(
         SortedMap<NodeId, Long> enrolled,
         boolean initial,
         boolean policyPaused,
-        boolean pinnedFormat) {
+        boolean pinnedFormat,
+        HashEpoch hashEpoch) {
 
     public static final GroupState BASELINE =
             new GroupState(Levels.BASELINE, History.NONE, true, Collections.emptySortedMap());
@@ -57,6 +59,7 @@ public record GroupState(
     private static final byte INITIAL = 2;
     private static final byte PAUSED = 4;
     private static final byte PINNED = 8;
+    private static final byte RESTARTED = 16;
 
     /**
      * The first byte of the encoding. A release without feature levels stops when it meets a session entry with this
@@ -65,7 +68,7 @@ public record GroupState(
     private static final byte VERSION = 2;
 
     public GroupState(Levels levels, History history, boolean confirmed, SortedMap<NodeId, Long> enrolled) {
-        this(levels, history, confirmed, enrolled, false, false, false);
+        this(levels, history, confirmed, enrolled, false, false, false, HashEpoch.FIRST);
     }
 
     /**
@@ -94,7 +97,7 @@ public record GroupState(
     }
 
     public GroupState withEnrolled(SortedMap<NodeId, Long> stores) {
-        return new GroupState(levels, history, confirmed, stores, initial, policyPaused, pinnedFormat);
+        return new GroupState(levels, history, confirmed, stores, initial, policyPaused, pinnedFormat, hashEpoch);
     }
 
     /** Whether some member's log may still have an empty seat, which the enrolled map shows as a store id of 0 (ADR 25). */
@@ -143,11 +146,15 @@ public record GroupState(
     }
 
     public GroupState confirm() {
-        return new GroupState(levels, history, true, enrolled, false, policyPaused, pinnedFormat);
+        return new GroupState(levels, history, true, enrolled, false, policyPaused, pinnedFormat, hashEpoch);
     }
 
     public GroupState withPolicyPaused(boolean paused) {
-        return new GroupState(levels, history, confirmed, enrolled, initial, paused, pinnedFormat);
+        return new GroupState(levels, history, confirmed, enrolled, initial, paused, pinnedFormat, hashEpoch);
+    }
+
+    public GroupState withHashEpoch(HashEpoch epoch) {
+        return new GroupState(levels, history, confirmed, enrolled, initial, policyPaused, pinnedFormat, epoch);
     }
 
     /** The format of the keys and values in the application's data. A raised library level does not change it. */
@@ -165,7 +172,7 @@ public record GroupState(
     public GroupState keeping(ValueFormat format, int commonLibrary) {
         boolean pinned = LibraryFeature.PINNED_VALUE_FORMAT.isActiveAt(commonLibrary)
                 && format != ValueFormat.at(levels.library());
-        return new GroupState(levels, history, confirmed, enrolled, initial, policyPaused, pinned);
+        return new GroupState(levels, history, confirmed, enrolled, initial, policyPaused, pinned, hashEpoch);
     }
 
     /**
@@ -175,7 +182,7 @@ public record GroupState(
     public GroupState byFirstLeader(GroupState current) {
         boolean crosses = !LibraryFeature.NEW_CLUSTER_MARK.isActiveAt(current.levels.library())
                 && LibraryFeature.NEW_CLUSTER_MARK.isActiveAt(levels.library());
-        return new GroupState(levels, history, confirmed, enrolled, crosses, policyPaused, pinnedFormat);
+        return new GroupState(levels, history, confirmed, enrolled, crosses, policyPaused, pinnedFormat, hashEpoch);
     }
 
     /** Whether the entry at {@code index}, which holds this state, shows that no earlier release has ever run the cluster. */
@@ -200,7 +207,8 @@ public record GroupState(
         // A leader starts its term with a no-op, so a membership that starts a term was forced offline.
         if (run.kind() == EntryKind.MEMBERSHIP && run.term() > previousTerm && history.exists()) {
             History fork = history.forkAt(new LogPosition(index, run.term()), previousTerm, run.copyOfPayload(index));
-            return Optional.of(new GroupState(levels, fork, true, enrolled, false, policyPaused, pinnedFormat));
+            return Optional.of(
+                    new GroupState(levels, fork, true, enrolled, false, policyPaused, pinnedFormat, hashEpoch));
         }
         return Optional.empty();
     }
@@ -213,12 +221,17 @@ public record GroupState(
         } else if (pinnedFormat) {
             flags |= PINNED;
         }
-        ByteBuffer out =
-                ByteBuffer.allocate(2 + 3 * Integer.BYTES + history.sizeBytes() + members.size() * 2 * Long.BYTES);
+        flags |= hashEpoch.isRestarted() ? RESTARTED : 0;
+        int epochBytes = hashEpoch.isRestarted() ? HashEpoch.BYTES : 0;
+        ByteBuffer out = ByteBuffer.allocate(
+                2 + 3 * Integer.BYTES + history.sizeBytes() + members.size() * 2 * Long.BYTES + epochBytes);
         out.put(VERSION).put((byte) flags).putInt(levels.library()).putInt(levels.application());
         history.writeTo(out);
         out.putInt(members.size());
         members.forEach((id, store) -> out.putLong(id.value()).putLong(store));
+        if (hashEpoch.isRestarted()) {
+            hashEpoch.writeTo(out);
+        }
         return out.array();
     }
 
@@ -228,7 +241,7 @@ public record GroupState(
         try {
             byte version = in.get();
             byte flags = in.get();
-            int stage = flags & ~(PAUSED | PINNED);
+            int stage = flags & ~(PAUSED | PINNED | RESTARTED);
             Levels levels = new Levels(in.getInt(), in.getInt());
             History history = History.readFrom(in);
             SortedMap<NodeId, Long> enrolled = new TreeMap<>();
@@ -245,7 +258,8 @@ public record GroupState(
                     enrolled,
                     stage == INITIAL,
                     (flags & PAUSED) != 0,
-                    marked || (flags & PINNED) != 0);
+                    marked || (flags & PINNED) != 0,
+                    (flags & RESTARTED) == 0 ? HashEpoch.FIRST : HashEpoch.readFrom(in));
             if (!ByteBuffer.wrap(state.encode()).equals(bytes)) {
                 throw new IllegalArgumentException("unknown encoding of feature levels, version " + version);
             }

@@ -14,30 +14,29 @@ public final class HashSpan {
     /** The most hashes that a span may have: a bound for decoders. */
     public static final int MAX_COUNT = 1 << 17;
 
-    private static final long[] NONE = {};
-
     private final long firstIndex;
-    private final long[] head;
-    private final long[] tail; // follows the head
+    private final int count;
+    private final int skipped; // the slots before the first hash
+    private final long[][] blocks;
 
-    private HashSpan(long firstIndex, long[] head, long[] tail) {
-        long count = (long) head.length + tail.length;
+    private HashSpan(long firstIndex, int count, int skipped, long[]... blocks) {
         if (firstIndex < 1 || firstIndex > Long.MAX_VALUE - count || count > MAX_COUNT) {
             throw new IllegalArgumentException("invalid span of " + count + " hashes from " + firstIndex + " on");
         }
         this.firstIndex = firstIndex;
-        this.head = head;
-        this.tail = tail;
+        this.count = count;
+        this.skipped = skipped;
+        this.blocks = blocks;
     }
 
     /** The hashes of the entries from {@code firstIndex} on; they are copied. */
     public static HashSpan of(long firstIndex, long... hashes) {
-        return new HashSpan(firstIndex, NONE, hashes.clone());
+        return new HashSpan(firstIndex, hashes.length, 0, hashes.clone());
     }
 
-    /** The hashes of both arrays, in order. The arrays are not copied, and must never change. */
-    static HashSpan sharing(long firstIndex, long[] head, long[] tail) {
-        return new HashSpan(firstIndex, head, tail);
+    /** The hashes in these arrays, in order, after the skipped slots. The hashes are not copied, and must never change. */
+    static HashSpan sharing(long firstIndex, int count, int skipped, long[]... blocks) {
+        return new HashSpan(firstIndex, count, skipped, blocks);
     }
 
     /**
@@ -53,14 +52,15 @@ public final class HashSpan {
         long firstIndex = in.getLong();
         long[] hashes = new long[in.remaining() / Long.BYTES];
         in.asLongBuffer().get(hashes);
-        return new HashSpan(firstIndex, NONE, hashes);
+        return new HashSpan(firstIndex, hashes.length, 0, hashes);
     }
 
     /** The span as bytes. */
     public byte[] encode() {
-        ByteBuffer out = ByteBuffer.allocate((1 + head.length + tail.length) * Long.BYTES)
-                .putLong(firstIndex);
-        out.asLongBuffer().put(head).put(tail);
+        ByteBuffer out = ByteBuffer.allocate((1 + count) * Long.BYTES).putLong(firstIndex);
+        for (int i = 0; i < count; i++) {
+            out.putLong(hashAt(firstIndex + i));
+        }
         return out.array();
     }
 
@@ -71,13 +71,17 @@ public final class HashSpan {
 
     /** Index of the last hash; {@code firstIndex - 1} if the span is empty. */
     public long lastIndex() {
-        return firstIndex + head.length + tail.length - 1;
+        return firstIndex + count - 1;
     }
 
     /** The hash up to and including the entry at {@code index}, which must be within the span. */
     public long hashAt(long index) {
-        int at = Math.toIntExact(index - firstIndex);
-        return at < head.length ? head[at] : tail[at - head.length];
+        int at = skipped + Math.toIntExact(index - firstIndex);
+        int block = 0;
+        while (at >= blocks[block].length) {
+            at -= blocks[block++].length;
+        }
+        return blocks[block][at];
     }
 
     /**

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 /**
  * The rolling hashes of the entries that a server applied in the last two checkpoint intervals. When reports for a
  * checkpoint disagree, the server can thus supply every hash since the previous checkpoint. Each interval has an array of
- * 8-byte hashes. A complete interval's array never changes, so the spans of checkpoints share it.
+ * 8-byte hashes. A slot is written only once, so the spans of checkpoints share the arrays.
  *
  * <p>Its snapshot section is big-endian: version {@value #VERSION} (u8), the last entry's index (u64) and hash (u64),
  * the number of hashes (u32), and the hashes (u64 each), oldest first.
@@ -66,7 +66,12 @@ public final class HashWindow {
 
     /** The window of a server that has applied nothing yet. */
     public static HashWindow atStart(int interval) {
-        return new HashWindow(interval, 0, RollingHash.START, /* isKnown= */ true);
+        return restartedAfter(0, interval);
+    }
+
+    /** A window whose hashes do not depend on the entries up to {@code index}. */
+    public static HashWindow restartedAfter(long index, int interval) {
+        return new HashWindow(interval, index, RollingHash.START, /* isKnown= */ true);
     }
 
     /** The window of a server restored from a snapshot that ends at {@code index} and has no hashes. */
@@ -145,15 +150,10 @@ public final class HashWindow {
         return inWindow ? OptionalLong.of(get(index)) : OptionalLong.empty();
     }
 
-    /** The window's hashes, which cover at most two intervals. */
+    /** The window's hashes, which cover at most two intervals. Copies nothing. */
     public HashSpan span() {
-        long first = lastIndex - count + 1;
-        if (sinceCheckpoint == 0 && count == older.length + previous.length) {
-            return HashSpan.sharing(first, older, previous);
-        }
-        long[] hashes = new long[count];
-        Arrays.setAll(hashes, i -> get(first + i));
-        return HashSpan.sharing(first, NONE, hashes);
+        int skipped = older.length + previous.length + sinceCheckpoint - count;
+        return HashSpan.sharing(lastIndex - count + 1, count, skipped, older, previous, current);
     }
 
     /** A copy that another thread can write while this window advances. */

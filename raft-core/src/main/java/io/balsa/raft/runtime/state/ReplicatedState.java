@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ public final class ReplicatedState {
     private static final int HASHES = 2;
     private static final int GROUP = 3;
     private static final int TIME = 4;
+    private static final int SEAL = 5;
     private static final byte[] NO_RESULT = {};
 
     private final StateMachine stateMachine;
@@ -49,10 +51,12 @@ public final class ReplicatedState {
     private SessionTable sessions;
     private GroupState group = GroupState.BASELINE;
     private long lastTerm;
+    private long lastExecuted; // the last entry that called the state machine for a result, outside a batch
     private volatile boolean sessionsFull;
 
     /** The library's sections of a snapshot, decoded. */
-    public record Sections(SessionTable sessions, Optional<byte[]> hashes, GroupState group, long time) {}
+    public record Sections(
+            SessionTable sessions, Optional<byte[]> hashes, GroupState group, long time, OptionalLong seal) {}
 
     public ReplicatedState(
             StateMachine stateMachine, ResultHashes hashes, SupportedLevels supported, SessionLimits sessionLimits) {
@@ -81,9 +85,12 @@ public final class ReplicatedState {
         time.enter(lastTerm);
         if (next.isPresent()) {
             changeGroup(next.get(), index);
+            hashes.onEpoch(group.hashEpoch(), index);
         }
         byte[] result = hasResult(run.kind()) && next.isEmpty() ? execute(run, index) : NO_RESULT;
-        hashes.add(run, index, result);
+        // A retry returns what its session has kept. After a restart of the hashes, that can come from different
+        // builds.
+        hashes.add(run, index, lastExecuted != index && group.hashEpoch().isRestarted() ? NO_RESULT : result);
         return result;
     }
 
@@ -174,6 +181,7 @@ public final class ReplicatedState {
     }
 
     private byte[] advance(long index, long elapsedMillis) {
+        lastExecuted = index;
         if (time.isUsed()) {
             requireMinimumLevel();
         }
@@ -224,6 +232,7 @@ public final class ReplicatedState {
     }
 
     private byte[] apply(Command command) {
+        lastExecuted = command.index();
         requireMinimumLevel();
         enterScope();
         try {
@@ -314,8 +323,8 @@ public final class ReplicatedState {
         return sessions;
     }
 
-    public Optional<ResultHashes.Saved> savedHashes() {
-        return hashes.save();
+    public ResultHashes hashes() {
+        return hashes;
     }
 
     /** Adopts the state that a durable state machine stored with its data. */
@@ -326,6 +335,7 @@ public final class ReplicatedState {
         time.jump(saved.progress().time(), saved.last());
         hashes.resume(
                 saved.progress().hashes(), saved.last().index(), saved.replica().divergence());
+        hashes.adopt(group.hashEpoch(), saved.replica().seal());
         onSessionsLoaded();
     }
 
@@ -353,6 +363,9 @@ public final class ReplicatedState {
         if (now > 0) {
             sections.add(new SnapshotContent.Captured(TIME, Long.BYTES, out -> out.writeLong(now)));
         }
+        hashes.savedSeal()
+                .ifPresent(seal ->
+                        sections.add(new SnapshotContent.Captured(SEAL, Long.BYTES, out -> out.writeLong(seal))));
         return List.copyOf(sections);
     }
 
@@ -378,6 +391,7 @@ public final class ReplicatedState {
     /** Replaces the library's state. */
     public void restore(Sections parsed, LogPosition last) throws IOException {
         hashes.restore(parsed.hashes, last.index());
+        hashes.adopt(parsed.group.hashEpoch(), parsed.seal);
         sessions = parsed.sessions;
         setGroup(parsed.group);
         lastTerm = last.term();
@@ -390,6 +404,7 @@ public final class ReplicatedState {
         SessionTable restored = new SessionTable();
         Optional<byte[]> captured = Optional.empty();
         long time = 0;
+        OptionalLong seal = OptionalLong.empty();
         for (SnapshotContent.Section section : sections) {
             switch (section.id()) {
                 case SESSIONS -> {
@@ -400,12 +415,13 @@ public final class ReplicatedState {
                 case GROUP -> group = parseGroup(section.bytes());
                 case HASHES -> captured = Optional.of(section.bytes());
                 case TIME -> time = parseTime(section.bytes());
+                case SEAL -> seal = OptionalLong.of(parseSeal(section.bytes()));
                 default ->
                     throw new IOException("the snapshot has a section " + section.id()
                             + ", which a later version of the library must have written");
             }
         }
-        return new Sections(restored, captured, group, time);
+        return new Sections(restored, captured, group, time, seal);
     }
 
     private static long parseTime(byte[] bytes) throws IOException {
@@ -414,6 +430,13 @@ public final class ReplicatedState {
             throw new IOException("the snapshot's log time is invalid, or a later version of the library wrote it");
         }
         return time;
+    }
+
+    private static long parseSeal(byte[] bytes) throws IOException {
+        if (bytes.length != Long.BYTES) {
+            throw new IOException("the snapshot's sealed hash is invalid, or a later version of the library wrote it");
+        }
+        return ByteBuffer.wrap(bytes).getLong();
     }
 
     private static GroupState parseGroup(byte[] bytes) throws IOException {

@@ -14,12 +14,20 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The rolling hash of applied entries and their results, reported at each checkpoint. Apply thread only. */
+/**
+ * The rolling hash of applied entries and their results. It is reported at each checkpoint, at a restart of the hashes, and on request.
+ * Apply thread only, unless a method says otherwise.
+ */
 public final class ResultHashes {
+
+    /** What {@link #unknownInEpoch} returns if the hash is known or hashing is switched off. */
+    public static final long NO_EPOCH = -1;
 
     private static final ByteBuffer NO_PAYLOADS = ByteBuffer.allocate(0);
 
     private final int interval;
+    private final int resultsVersion;
+    private final Runnable onPublished;
     private final Quarantine quarantine;
     private final Consumer<Checkpoint> checkpoints;
     private @Nullable HashWindow window; // null if hashing is switched off
@@ -27,12 +35,34 @@ public final class ResultHashes {
     private ByteBuffer payloads = NO_PAYLOADS; // a reusable view of the current run, positioned on each payload in turn
     private long lastCheckpoint;
     private long lastCheckpointHash;
+    private HashEpoch epoch = HashEpoch.FIRST;
+    private boolean versionDiffers; // from the epoch's, and the window still has the hashes of that version
+    private long servedIndex;
+    private volatile long unknownInEpoch = NO_EPOCH;
+    private volatile long requestedIndex;
+    private volatile @Nullable Checkpoint requested;
+    private volatile @Nullable Checkpoint seal;
 
     /** The hashes that a durable state machine stores. {@code checkpoint} is 0 if none is known. */
     public record Saved(long lastHash, long checkpoint, long checkpointHash) {}
 
-    /** @param interval entries between checkpoints; 0 disables hashing */
     public ResultHashes(int interval, Quarantine quarantine, Consumer<Checkpoint> checkpoints) {
+        this(interval, 0, quarantine, checkpoints, () -> {});
+    }
+
+    /**
+     * @param interval entries between checkpoints; 0 disables hashing
+     * @param onPublished runs when {@link #requested}, {@link #seal} or {@link #unknownInEpoch} has changed
+     */
+    public ResultHashes(
+            int interval,
+            int resultsVersion,
+            Quarantine quarantine,
+            Consumer<Checkpoint> checkpoints,
+            Runnable onPublished) {
+        this.resultsVersion = resultsVersion;
+        this.onPublished = onPublished;
+        this.versionDiffers = resultsVersion != epoch.resultsVersion();
         this.interval = interval;
         this.quarantine = quarantine;
         this.checkpoints = checkpoints;
@@ -48,6 +78,11 @@ public final class ResultHashes {
         HashWindow hashes = window;
         if (hashes == null) {
             return;
+        }
+        if (versionDiffers) {
+            hashes = HashWindow.unknownAfter(index - 1, interval);
+            window = hashes;
+            enter(epoch);
         }
         hashes.add(index, run.kind().code(), payload(run, index), result);
         if (hashes.isAtCheckpoint()) {
@@ -86,6 +121,94 @@ public final class ResultHashes {
         checkpoints.accept(new Checkpoint(quarantine.incarnation(), checkpoint, hash, span));
     }
 
+    /** The entry at this index, which is not added yet, holds this epoch. */
+    void onEpoch(HashEpoch next, long index) {
+        if (window == null || next.startIndex() != index) {
+            return;
+        }
+        if (next.sealIndex() != epoch.sealIndex()) {
+            seal = next.sealIndex() == 0 ? null : lastOf(window);
+        }
+        window = HashWindow.restartedAfter(index - 1, interval);
+        enter(next);
+    }
+
+    /** Continues in the epoch of a state that has just been resumed, restored or reset. */
+    void adopt(HashEpoch stored, OptionalLong storedSeal) {
+        boolean sealed = window != null && stored.sealIndex() > 0 && storedSeal.isPresent();
+        seal = sealed ? single(stored.sealIndex(), storedSeal.getAsLong()) : null;
+        requested = null;
+        servedIndex = 0;
+        enter(stored);
+    }
+
+    private void enter(HashEpoch next) {
+        boolean unknown = window != null && window.lastHash().isEmpty();
+        epoch = next;
+        versionDiffers = !unknown && resultsVersion != next.resultsVersion();
+        unknownInEpoch = unknown ? next.startIndex() : NO_EPOCH;
+        onPublished.run();
+    }
+
+    private @Nullable Checkpoint lastOf(HashWindow hashes) {
+        OptionalLong hash = hashes.hashAt(hashes.lastIndex());
+        return hash.isEmpty()
+                ? null
+                : new Checkpoint(quarantine.incarnation(), hashes.lastIndex(), hash.getAsLong(), hashes.span());
+    }
+
+    private Checkpoint single(long index, long hash) {
+        return new Checkpoint(quarantine.incarnation(), index, hash, HashSpan.of(index, hash));
+    }
+
+    /** Asks for the hash at this index, if a cycle of the apply agent ends there. Called by any thread, which then wakes that agent. */
+    public void request(long index) {
+        requestedIndex = index;
+    }
+
+    public boolean isRequestDue() {
+        return window != null && window.lastIndex() == requestedIndex && window.lastIndex() != servedIndex;
+    }
+
+    /** Called at the end of each cycle. */
+    public void publishIfRequested() {
+        if (window == null || !isRequestDue()) {
+            return;
+        }
+        servedIndex = window.lastIndex();
+        Checkpoint last = lastOf(window);
+        if (last != null) {
+            Checkpoint sealed = seal;
+            if (sealed != null
+                    && sealed.span().firstIndex() < sealed.index()
+                    && last.index() - sealed.index() > interval) {
+                seal = single(sealed.index(), sealed.hash()); // an idle group keeps little memory
+            }
+            requested = last;
+            onPublished.run();
+        }
+    }
+
+    /** The result of the latest {@link #request} that was served. Called by any thread. */
+    public @Nullable Checkpoint requested() {
+        return requested;
+    }
+
+    /** The hash at {@link HashEpoch#sealIndex}, if it is known. Called by any thread. */
+    public @Nullable Checkpoint seal() {
+        return seal;
+    }
+
+    /** The start index of the applied epoch if the hash is unknown, and otherwise {@link #NO_EPOCH}. Called by any thread. */
+    public long unknownInEpoch() {
+        return unknownInEpoch;
+    }
+
+    public OptionalLong savedSeal() {
+        Checkpoint sealed = seal;
+        return sealed == null ? OptionalLong.empty() : OptionalLong.of(sealed.hash());
+    }
+
     /** Empty if the hash is unknown. */
     public Optional<Saved> save() {
         OptionalLong hash = window == null ? OptionalLong.empty() : window.lastHash();
@@ -120,6 +243,7 @@ public final class ResultHashes {
             window = HashWindow.atStart(interval);
             lastCheckpoint = 0;
             quarantine.lift();
+            adopt(HashEpoch.FIRST, OptionalLong.empty());
         }
     }
 

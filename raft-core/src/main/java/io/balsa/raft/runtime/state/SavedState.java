@@ -12,6 +12,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The library's state in a durable state machine, in the three parts that a {@link RecordJournal} writes separately. */
 public record SavedState(Progress progress, Replica replica, SessionTable sessions) {
@@ -59,13 +60,15 @@ public record SavedState(Progress progress, Replica replica, SessionTable sessio
      *
      * @param membershipIndex 0 while no membership entry is applied; {@code membership} is then ignored
      * @param divergence the reason for this replica's quarantine, if any
+     * @param seal this replica's hash at {@link HashEpoch#sealIndex}, if it is known
      */
     public record Replica(
             NodeIdentity owner,
             long membershipIndex,
             Membership membership,
             GroupState group,
-            Optional<Divergence> divergence) {
+            Optional<Divergence> divergence,
+            OptionalLong seal) {
 
         void writeTo(DataOutput out) throws IOException {
             out.writeUTF(owner.cluster());
@@ -79,6 +82,12 @@ public record SavedState(Progress progress, Replica replica, SessionTable sessio
                 out.writeLong(divergence.get().firstIndex());
                 out.writeLong(divergence.get().lastIndex());
                 out.writeLong(divergence.get().checkpoint());
+            }
+            if (group.hashEpoch().sealIndex() > 0) {
+                out.writeBoolean(seal.isPresent());
+                if (seal.isPresent()) {
+                    out.writeLong(seal.getAsLong());
+                }
             }
         }
 
@@ -95,7 +104,10 @@ public record SavedState(Progress progress, Replica replica, SessionTable sessio
             Optional<Divergence> divergence = in.readBoolean()
                     ? Optional.of(new Divergence(owner.node(), in.readLong(), in.readLong(), in.readLong()))
                     : Optional.empty();
-            return new Replica(owner, membershipIndex, membership, group, divergence);
+            OptionalLong seal = group.hashEpoch().sealIndex() > 0 && in.readBoolean()
+                    ? OptionalLong.of(in.readLong())
+                    : OptionalLong.empty();
+            return new Replica(owner, membershipIndex, membership, group, divergence, seal);
         }
     }
 

@@ -226,7 +226,8 @@ public final class Meter implements Probe {
 
     // --- reading; called by any thread ---
 
-    public RaftMetrics read(RaftStatus status, List<MemberStatus> members, RaftMetrics.Queues queues) {
+    public RaftMetrics read(
+            RaftStatus status, List<MemberStatus> members, RaftMetrics.Queues queues, long firstDifferingIndex) {
         long nowNanos = clock.nanoTime();
         RaftMetrics.Log log = readLog();
         return new RaftMetrics(
@@ -247,7 +248,8 @@ public final class Meter implements Probe {
                         .filter(member -> !member.id().equals(status.identity().node()))
                         .map(member -> new RaftMetrics.Peer(
                                 member.id(), member.lag(), Optional.ofNullable(roundTrips.get(member.id()))))
-                        .toList());
+                        .toList(),
+                firstDifferingIndex);
     }
 
     /** The part that a health check needs. It reads no histogram, because a host checks thousands of nodes. */

@@ -9,9 +9,7 @@ public interface QueueGauges {
     RaftMetrics.Queues queues();
 
     /** The same as {@code metrics().firstDifferingIndex()}. Called by any thread. */
-    default long firstDifferingIndex() {
-        return 0;
-    }
+    long firstDifferingIndex();
 
     static long firstDifferingIndexOf(RaftNode node) {
         return node instanceof QueueGauges gauges

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,8 @@ final class RecordJournalTest {
             0,
             SteppedNode.voters(1),
             GroupState.BASELINE,
-            Optional.empty());
+            Optional.empty(),
+            OptionalLong.empty());
 
     private final SessionTable neverRestarted = new SessionTable();
     private SessionTable sessions = new SessionTable();

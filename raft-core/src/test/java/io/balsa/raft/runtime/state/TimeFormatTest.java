@@ -21,6 +21,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -107,7 +108,8 @@ final class TimeFormatTest {
                         0,
                         SteppedNode.voters(1),
                         group(3),
-                        Optional.empty()),
+                        Optional.empty(),
+                        OptionalLong.empty()),
                 new SessionTable());
         return new RecordJournal().replace(saved).puts().get(0L);
     }

@@ -124,6 +124,7 @@ public enum Mark {
     SENT_CHUNK_REQUEST,
     SENT_SNAPSHOT_CHUNK,
     SENT_HASH_REPORT,
+    SENT_VERSION_REPORT,
     /** Marks a {@code HashRequest}. It is sent only after state machines diverge, which simulated ones never do. */
     SENT_HASH_QUESTION(Reachability.OUT_OF_REACH),
     /** Marks a {@code HashReply}. */
@@ -153,6 +154,7 @@ public enum Mark {
     RECEIVED_CHUNK_REQUEST,
     RECEIVED_SNAPSHOT_CHUNK,
     RECEIVED_HASH_REPORT,
+    RECEIVED_VERSION_REPORT,
     RECEIVED_HASH_QUESTION(Reachability.OUT_OF_REACH),
     RECEIVED_HASH_ANSWER(Reachability.OUT_OF_REACH),
     RECEIVED_STATE_DIVERGED(Reachability.OUT_OF_REACH),

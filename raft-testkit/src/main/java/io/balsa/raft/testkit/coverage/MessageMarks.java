@@ -31,6 +31,7 @@ import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.SnapshotChunk;
 import io.balsa.raft.message.StateDiverged;
 import io.balsa.raft.message.TimeoutNow;
+import io.balsa.raft.message.VersionReport;
 
 /**
  * Records the marks of either sent or received messages. Adding a message type breaks the compilation of this class
@@ -194,6 +195,11 @@ final class MessageMarks implements Message.Handler {
         @Override
         public void onHashReply(HashReply reply) {
             see(Mark.SENT_HASH_ANSWER, Mark.RECEIVED_HASH_ANSWER);
+        }
+
+        @Override
+        public void onVersionReport(VersionReport report) {
+            see(Mark.SENT_VERSION_REPORT, Mark.RECEIVED_VERSION_REPORT);
         }
 
         @Override

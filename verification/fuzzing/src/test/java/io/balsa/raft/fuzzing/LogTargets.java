@@ -33,6 +33,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -193,7 +194,8 @@ final class LogTargets {
                         2,
                         MEMBERSHIP,
                         Samples.GROUP_STATE,
-                        Optional.of(new Divergence(Samples.ONE, 3, 4, 8))),
+                        Optional.of(new Divergence(Samples.ONE, 3, 4, 8)),
+                        OptionalLong.empty()),
                 Samples.sessions());
         RecordJournal journal = new RecordJournal();
         List<byte[]> records = new ArrayList<>(journal.replace(state).puts().values());

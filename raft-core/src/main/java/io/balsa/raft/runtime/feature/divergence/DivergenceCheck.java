@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * toward the quorum.
  *
  * <p>Only the last {@value #MAX_CHECKPOINTS} checkpoints are kept, so a lagging server is compared once it has caught
- * up. That misses nothing, because a difference persists in all later hashes.
+ * up. That misses nothing, because a difference persists in all later hashes. A quiet group also reports at its last index,
+ * and only the newest such checkpoint is kept.
  *
  * <p>Not thread-safe.
  */
@@ -61,6 +62,7 @@ public final class DivergenceCheck {
     private @Nullable NodeId referenceServer;
     private @Nullable HashSpan reference;
     private long discardedUpTo;
+    private long quietIndex; // the newest checkpoint that is not a multiple of the interval
 
     /** Creates a check without reports. */
     public DivergenceCheck(Membership membership, int interval) {
@@ -82,13 +84,13 @@ public final class DivergenceCheck {
 
     /**
      * Records a server's hash at a checkpoint. A report is ignored if it is a duplicate, comes from a non-member, or
-     * names a discarded checkpoint or an index that is not a checkpoint.
+     * names a discarded checkpoint.
      *
      * @param hash empty if the server does not know its hash; the report is then ignored
      * @return the verdict, if the report leads to a new one
      */
     public Optional<Verdict> onReport(NodeId server, long checkpoint, OptionalLong hash) {
-        if (!membership.contains(server) || checkpoint < 1 || checkpoint % interval != 0) {
+        if (!membership.contains(server) || checkpoint < 1) {
             return Optional.empty();
         }
         if (hash.isEmpty()) {
@@ -96,6 +98,13 @@ public final class DivergenceCheck {
         }
         if (checkpoint <= Math.max(discardedUpTo, replacedAt.getOrDefault(server, 0L))) {
             return Optional.empty();
+        }
+        if (checkpoint % interval != 0 && checkpoint != quietIndex) {
+            if (checkpoint < quietIndex) {
+                return Optional.empty();
+            }
+            recentReports.remove(quietIndex);
+            quietIndex = checkpoint;
         }
         Reports reports = recentReports.computeIfAbsent(checkpoint, at -> new Reports());
         Long before = reports.hashes.put(server, hash.getAsLong());
@@ -109,10 +118,17 @@ public final class DivergenceCheck {
     }
 
     private Optional<Verdict> decide(long checkpoint, Reports reports) {
+        if (reports.hashes.size() <= membership.voters().size() / 2) {
+            return Optional.empty();
+        }
         Long quorumHash = hashOfQuorum(reports.hashes);
         if (quorumHash == null) {
-            boolean quorumReported = isQuorum(reports.hashes.keySet());
-            return quorumReported ? Optional.of(new Verdict.Undecidable(checkpoint, reports.hashes)) : Optional.empty();
+            reports.isDecided = false;
+            NavigableMap<NodeId, Long> trusted = new TreeMap<>(reports.hashes);
+            trusted.keySet().removeAll(divergedServers.keySet());
+            return isQuorum(trusted.keySet())
+                    ? Optional.of(new Verdict.Undecidable(checkpoint, trusted))
+                    : Optional.empty();
         }
         SortedSet<NodeId> majority = new TreeSet<>();
         SortedSet<NodeId> newlyDiverged = new TreeSet<>();
@@ -165,7 +181,16 @@ public final class DivergenceCheck {
         return null;
     }
 
-    private boolean isQuorum(Set<NodeId> servers) {
+    /** Whether every member has reported the same hash at the newest checkpoint, and that is at least this index. */
+    boolean isUnanimousFrom(long index) {
+        if (recentReports.isEmpty() || recentReports.lastKey() < index) {
+            return false;
+        }
+        NavigableMap<NodeId, Long> hashes = recentReports.lastEntry().getValue().hashes;
+        return hashes.size() == membership.members().size() && new TreeSet<>(hashes.values()).size() == 1;
+    }
+
+    boolean isQuorum(Set<NodeId> servers) {
         return isMajority(membership.voters(), servers)
                 && (!membership.isJoint() || isMajority(membership.outgoingVoters(), servers));
     }
@@ -214,7 +239,7 @@ public final class DivergenceCheck {
                 .map(indexes -> new FirstDifference(server, indexes));
     }
 
-    private long equalUpTo(NodeId server) {
+    long equalUpTo(NodeId server) {
         return equalUpTo.getOrDefault(server, 0L);
     }
 

@@ -3,20 +3,24 @@ package io.balsa.raft.runtime.feature.divergence;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.message.VersionReport;
+import io.balsa.raft.runtime.state.HashEpoch;
 import io.balsa.raft.runtime.state.HashSpan;
 import io.balsa.raft.runtime.state.IndexRange;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's side of divergence detection. It compares checkpoint hashes and locates the first differing entry. It
  * then notifies the diverged node until that node confirms its quarantine. This works even if the leader itself has
- * diverged. There is one instance per leadership, on the consensus thread.
+ * diverged. It also decides when the log needs a new {@link HashEpoch}. There is one instance per leadership, on the consensus thread.
  */
 final class DivergenceJudge {
 
@@ -35,7 +39,7 @@ final class DivergenceJudge {
         void found(Divergence divergence);
 
         /** Reports that no majority agrees on a hash. Not called again until a majority has agreed in between. */
-        void undecidable(Verdict.Undecidable verdict);
+        void undecidable(Verdict.Undecidable verdict, IndexRange difference);
     }
 
     /** A diverged server whose first differing entry is not known yet. */
@@ -44,23 +48,46 @@ final class DivergenceJudge {
     /** A server that was ordered into quarantine. */
     private record Finding(long incarnation, Divergence divergence, boolean confirmed) {}
 
-    private final DivergenceCheck check;
+    /** The comparison of the hashes that have one start. */
+    private static final class Comparison {
+        private final DivergenceCheck check;
+        private final long startIndex;
+        private @Nullable Dispute dispute;
+
+        Comparison(DivergenceCheck check, long startIndex) {
+            this.check = check;
+            this.startIndex = startIndex;
+        }
+
+        Optional<IndexRange> difference() {
+            return dispute == null ? Optional.empty() : dispute.difference();
+        }
+
+        boolean isSettled() {
+            return dispute == null || dispute.difference().isPresent();
+        }
+    }
+
+    private final int interval;
+    private final MemberVersions versions = new MemberVersions();
     private final Actions actions;
     private final long timeoutNanos;
     private final NavigableMap<NodeId, Long> incarnations = new TreeMap<>();
     private final NavigableMap<NodeId, Suspect> suspects = new TreeMap<>();
     private final NavigableMap<NodeId, Finding> findings = new TreeMap<>();
     private Membership membership;
-    private Optional<Verdict.Undecidable> undecided = Optional.empty();
-    private long undecidedSinceNanos;
-    private boolean saidUndecidable;
+    private HashEpoch epoch = HashEpoch.FIRST;
+    private long epochSinceNanos;
+    private Comparison current;
+    private @Nullable Comparison sealed; // null if the epoch has no seals
     private long repeatAtNanos;
     private List<Divergence> divergences = List.of();
 
     /** @param timeoutNanos how long to wait for a reply before retrying or proceeding without it */
     DivergenceJudge(Membership membership, int interval, long timeoutNanos, Actions actions) {
         this.membership = membership;
-        this.check = new DivergenceCheck(membership, interval);
+        this.interval = interval;
+        this.current = new Comparison(new DivergenceCheck(membership, interval), 0);
         this.timeoutNanos = timeoutNanos;
         this.actions = actions;
     }
@@ -69,10 +96,68 @@ final class DivergenceJudge {
         return divergences;
     }
 
+    MemberVersions versions() {
+        return versions;
+    }
+
+    /** Where the servers first differ, if no majority agrees. */
+    Optional<IndexRange> difference() {
+        return sealed != null && sealed.difference().isPresent() ? sealed.difference() : current.difference();
+    }
+
+    /** Follows the epoch at the end of the leader's log. */
+    void epoch(HashEpoch next, long nowNanos) {
+        if (next.startIndex() != epoch.startIndex()) {
+            if (next.sealIndex() != epoch.sealIndex()) {
+                sealed = next.sealIndex() == 0 ? null : current;
+            }
+            current = new Comparison(new DivergenceCheck(membership, interval), next.startIndex());
+            epochSinceNanos = nowNanos;
+        }
+        epoch = next;
+    }
+
+    /**
+     * The epoch that the log needs, if it is appended at {@code index}. A difference restarts the hashes only when it is first recorded,
+     * so results that keep differing do not grow the log.
+     */
+    Optional<HashEpoch> nextEpoch(long index) {
+        if (epoch.difference().isEmpty() && difference().isPresent()) {
+            boolean sealsDiffer = sealed != null && sealed.difference().isPresent();
+            return Optional.of((sealsDiffer ? epoch : epoch.restartedAt(index, epoch.resultsVersion()))
+                    .withDifference(difference()));
+        }
+        if (epoch.difference().isPresent() && sealed != null && sealed.check.isUnanimousFrom(epoch.sealIndex())) {
+            return Optional.of(epoch.withDifference(Optional.empty()));
+        }
+        OptionalInt version = versions.awaitingRestart(epoch, current.check);
+        return version.isEmpty() ? Optional.empty() : Optional.of(epoch.restartedAt(index, version.getAsInt()));
+    }
+
+    /** A new epoch replaces the seals, so it waits until the members have had time to report them, and for the verdict. */
+    boolean allowsNextEpoch(long nowNanos) {
+        return hasVerdicts() && (sealed == null || nowNanos - epochSinceNanos >= timeoutNanos);
+    }
+
+    private boolean hasVerdicts() {
+        return suspects.isEmpty() && current.isSettled() && (sealed == null || sealed.isSettled());
+    }
+
+    private List<Comparison> comparisons() {
+        return sealed == null ? List.of(current) : List.of(sealed, current);
+    }
+
+    /** Null for the other hashes before the epoch: the seals cover them, or an operator has accepted them. */
+    private @Nullable Comparison comparisonAt(long index) {
+        if (index >= epoch.startIndex()) {
+            return current;
+        }
+        return index == epoch.sealIndex() ? sealed : null;
+    }
+
     /** Whether no verdict waits for a timeout or a confirmation. */
     boolean isSettled() {
-        return suspects.isEmpty()
-                && (undecided.isEmpty() || saidUndecidable)
+        return hasVerdicts()
                 && (findings.isEmpty() || findings.values().stream().allMatch(Finding::confirmed));
     }
 
@@ -89,7 +174,8 @@ final class DivergenceJudge {
     void membership(Membership inEffect) {
         if (membership != inEffect) {
             membership = inEffect;
-            check.membership(inEffect);
+            comparisons().forEach(comparison -> comparison.check.membership(inEffect));
+            versions.retain(inEffect);
             incarnations.keySet().removeIf(server -> !inEffect.contains(server));
             suspects.keySet().removeIf(server -> !inEffect.contains(server));
             findings.keySet().removeIf(server -> !inEffect.contains(server));
@@ -102,8 +188,19 @@ final class DivergenceJudge {
             return;
         }
         trackIncarnation(server, incarnation);
-        if (!findings.containsKey(server)) {
-            check.onReport(server, checkpoint, OptionalLong.of(hash)).ifPresent(verdict -> judge(verdict, nowNanos));
+        Comparison comparison = comparisonAt(checkpoint);
+        if (interval != 0 && comparison != null && !findings.containsKey(server)) {
+            comparison
+                    .check
+                    .onReport(server, checkpoint, OptionalLong.of(hash))
+                    .ifPresent(verdict -> judge(comparison, verdict, nowNanos));
+        }
+    }
+
+    void onVersions(VersionReport report) {
+        if (membership.contains(report.from())) {
+            trackIncarnation(report.from(), report.incarnation());
+            versions.put(report);
         }
     }
 
@@ -111,27 +208,34 @@ final class DivergenceJudge {
     private void trackIncarnation(NodeId server, long incarnation) {
         Long before = incarnations.put(server, incarnation);
         if (before != null && before != incarnation) {
-            check.reset(server);
+            comparisons().forEach(comparison -> comparison.check.reset(server));
+            versions.forget(server);
             suspects.remove(server);
             findings.remove(server);
             publishFindings();
         }
     }
 
-    private void judge(Verdict verdict, long nowNanos) {
+    private void judge(Comparison comparison, Verdict verdict, long nowNanos) {
+        Dispute dispute = comparison.dispute;
         if (verdict instanceof Verdict.Undecidable undecidable) {
-            if (undecided.isEmpty()) {
-                undecidedSinceNanos = nowNanos;
+            if (dispute == null) { // the first undecidable checkpoint is the most informative
+                long equalUpTo = undecidable.hashes().keySet().stream()
+                        .mapToLong(comparison.check::equalUpTo)
+                        .min()
+                        .orElse(0);
+                dispute = new Dispute(undecidable, Math.max(equalUpTo, comparison.startIndex), nowNanos);
+                comparison.dispute = dispute;
             }
-            // Keep the first undecidable checkpoint, which is the most informative. Update its verdict as more reports
-            // for that checkpoint arrive.
-            undecided = undecided
-                    .filter(first -> first.checkpoint() != verdict.checkpoint())
-                    .or(() -> Optional.of(undecidable));
+            dispute.update(undecidable).forEach(server -> actions.requestHashes(server, verdict.checkpoint()));
             return;
         }
-        undecided = Optional.empty();
-        saidUndecidable = false;
+        // A server that replays its log agrees at the checkpoints before the dispute.
+        if (dispute != null
+                && (verdict instanceof Verdict.Diverged
+                        || verdict.checkpoint() >= dispute.verdict().checkpoint())) {
+            comparison.dispute = null;
+        }
         if (verdict instanceof Verdict.Diverged diverged) {
             for (NodeId server : diverged.minority()) {
                 suspects.put(server, new Suspect(incarnations.getOrDefault(server, 0L), diverged, nowNanos));
@@ -145,8 +249,12 @@ final class DivergenceJudge {
     /** Records the hashes that a server was asked for. */
     void onSpan(NodeId server, long incarnation, HashSpan span) {
         Long known = incarnations.get(server);
-        if (known != null && known == incarnation) {
-            check.onSpan(server, span).forEach(this::establish);
+        Comparison comparison = comparisonAt(span.lastIndex());
+        if (known != null && known == incarnation && comparison != null) {
+            if (comparison.dispute != null) {
+                comparison.dispute.onSpan(server, span);
+            }
+            comparison.check.onSpan(server, span).forEach(this::establish);
         }
     }
 
@@ -172,6 +280,7 @@ final class DivergenceJudge {
         if (membership.contains(server)) {
             trackIncarnation(server, incarnation);
             suspects.remove(server);
+            comparisons().forEach(comparison -> comparison.check.reset(server));
             findings.put(server, new Finding(incarnation, divergence, true));
             publishFindings();
         }
@@ -186,11 +295,10 @@ final class DivergenceJudge {
                 }
             });
         }
-        // Wait before reporting an undecidable checkpoint, because a report that is yet to come may decide it.
-        if (undecided.isPresent() && !saidUndecidable && nowNanos - undecidedSinceNanos >= timeoutNanos) {
-            saidUndecidable = true;
-            actions.undecidable(undecided.get());
+        if (sealed != null) {
+            pollDispute(sealed, nowNanos);
         }
+        pollDispute(current, nowNanos);
         if (nowNanos - repeatAtNanos >= 0) {
             repeatAtNanos = nowNanos + timeoutNanos;
             findings.values().stream()
@@ -199,13 +307,32 @@ final class DivergenceJudge {
         }
     }
 
+    private void pollDispute(Comparison comparison, long nowNanos) {
+        Dispute dispute = comparison.dispute;
+        if (dispute == null) {
+            return;
+        }
+        if (comparison.check.isUnanimousFrom(dispute.verdict().checkpoint())) {
+            comparison.dispute = null; // the members that differed were removed
+        } else if (dispute.establishIfDue(nowNanos, timeoutNanos)
+                && epoch.difference().isEmpty()) {
+            actions.undecidable(dispute.verdict(), dispute.difference().orElseThrow());
+        }
+    }
+
     /**
      * Establishes a divergence whose hashes did not arrive in time. The first difference lies between the last
      * checkpoint at which the server agreed and the checkpoint at which it differed.
      */
     private void establishWithoutHashes(NodeId server, Suspect differing) {
-        check.onSpan(server, NO_HASHES).forEach(this::establish);
-        check.onSpan(differing.verdict.majority().first(), NO_HASHES).forEach(this::establish);
+        Comparison comparison = comparisonAt(differing.verdict.checkpoint());
+        if (comparison != null) {
+            comparison.check.onSpan(server, NO_HASHES).forEach(this::establish);
+            comparison
+                    .check
+                    .onSpan(differing.verdict.majority().first(), NO_HASHES)
+                    .forEach(this::establish);
+        }
         // Does nothing if the calls above have established the divergence.
         establish(server, new IndexRange(1, differing.verdict.checkpoint()));
     }

@@ -2,18 +2,26 @@ package io.balsa.raft.runtime.feature.divergence;
 
 import io.balsa.raft.Divergence;
 import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
+import io.balsa.raft.runtime.state.IndexRange;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs state machine divergence. Runs on the consensus thread. */
+/** Logs state machine divergence on the consensus thread, and words it for health. */
 public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, StateMachine stateMachine) {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
+
+    /** The likeliest harmless cause of a quarantine, and the way back. */
+    private static final String ADVICE =
+            "If a new build changed the results, roll it back or give it a new resultsVersion."
+                    + " Start a node that has a database once with rebuildState(); wipe any other node if the quarantine returns";
 
     /** Logs, on the leader, that a server has diverged. */
     void found(Divergence divergence) {
@@ -30,12 +38,13 @@ public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, 
         long snapshot = snapshots.newestIndex();
         LOG.error(
                 "node={} cluster={} in quarantine: {}; this server votes and replicates, but applies nothing, serves no reads"
-                        + " and takes no snapshots. Its newest snapshot ends at index {}, {}",
+                        + " and takes no snapshots. Its newest snapshot ends at index {}, {}. {}",
                 identity.node().value(),
                 identity.cluster(),
                 divergence,
                 snapshot,
-                remedy(snapshot, divergence));
+                remedy(snapshot, divergence),
+                ADVICE);
     }
 
     private String remedy(long snapshot, Divergence divergence) {
@@ -50,16 +59,39 @@ public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, 
     }
 
     /** Logs, on the leader, that no majority agrees on a hash. */
-    void undecidable(Verdict.Undecidable verdict) {
+    void undecidable(Verdict.Undecidable verdict, IndexRange difference) {
         LOG.error(
                 "node={} cluster={} checkpoint={} the state machine is not deterministic: nodes computed different"
-                        + " results and no majority agrees: {}",
+                        + " results {} and no majority agrees: {}",
                 identity.node().value(),
                 identity.cluster(),
                 verdict.checkpoint(),
+                from(difference),
                 verdict.hashes().entrySet().stream()
                         .map(entry -> entry.getKey().value() + "=" + Long.toHexString(entry.getValue()))
                         .collect(Collectors.joining(" ")));
+    }
+
+    static RaftHealth.Problem problemOf(Divergence divergence) {
+        return new RaftHealth.Problem(
+                RaftHealth.Kind.DIVERGED,
+                "the state machine of " + divergence.server() + " has diverged: " + divergence + ". " + ADVICE);
+    }
+
+    static RaftHealth.Problem problemOf(IndexRange difference) {
+        return new RaftHealth.Problem(
+                RaftHealth.Kind.REPLICAS_DIFFER,
+                "replicas returned different results " + from(difference)
+                        + ", and no majority agreed. Either the state machine is not deterministic,"
+                        + " or a build changed its results without a new resultsVersion. Compare the states with 'balsa verify',"
+                        + " then replace those that differ, or accept the difference ('balsa accept-divergence', from library level "
+                        + LibraryFeature.HASH_RESTARTS.level() + ")");
+    }
+
+    private static String from(IndexRange range) {
+        return range.from() == range.to()
+                ? "from index " + range.from() + " on"
+                : "from between index " + range.from() + " and " + range.to();
     }
 
     void malformed(NodeId from, IllegalArgumentException reason) {

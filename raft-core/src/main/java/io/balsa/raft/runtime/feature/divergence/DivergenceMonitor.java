@@ -2,46 +2,83 @@ package io.balsa.raft.runtime.feature.divergence;
 
 import io.balsa.raft.Divergence;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.PeerProgress;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.message.HashReply;
 import io.balsa.raft.message.HashReport;
 import io.balsa.raft.message.HashRequest;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.NodeMessage;
 import io.balsa.raft.message.StateDiverged;
+import io.balsa.raft.message.VersionReport;
 import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.consensus.Duty;
 import io.balsa.raft.runtime.consensus.MessageFilter;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.Checkpoint;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.state.HashEpoch;
 import io.balsa.raft.runtime.state.HashSpan;
+import io.balsa.raft.runtime.state.IndexRange;
 import io.balsa.raft.runtime.state.Quarantine;
+import io.balsa.raft.runtime.state.ResultHashes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Every node's side of divergence detection: reports checkpoints to the leader, enters quarantine when ordered to, and
- * then gives up leadership. Runs on the consensus thread; any thread may call {@link #divergences}.
+ * then gives up leadership. It also reports the node's versions, and its hash at the last index once the group is quiet. No report
+ * reaches the core, so none wakes a quiescent group. Runs on the consensus thread, unless a method says otherwise.
  */
 public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJudge.Actions {
+
+    /** A group is quiet once nothing has been committed for this many heartbeat intervals. */
+    private static final int QUIET_HEARTBEATS = 3;
+
+    /** Reports can be lost, so a node that is awake repeats them this often. It also repeats them when it becomes quiescent. */
+    private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    /** What the monitor needs from the rest of its replica. */
+    public interface Replica {
+
+        /** Sends a message. A report waits for the next flush. */
+        void send(NodeMessage message);
+
+        void flush();
+
+        /** Requests a full cycle of the apply agent. */
+        void wakeApply();
+
+        /** Starts a leadership transfer, to the given successor if one is preferred. Called until a quarantined leader has stepped down. */
+        void transfer(Optional<NodeId> successor);
+
+        /** The state at the end of the log. */
+        GroupState groupState();
+
+        /** Appends the epoch as the next entry, unless another change is under way. */
+        void append(HashEpoch epoch, Cycle cycle);
+    }
 
     private final RaftCore core;
     private final int interval;
     private final long timeoutNanos;
     private final Quarantine quarantine;
-    private final Consumer<NodeMessage> sender;
+    private final int resultsVersion;
+    private final String engineVersion;
+    private final ResultHashes hashes;
     private final DivergenceLog log;
-    private final Runnable onQuarantine;
-    private final Consumer<Optional<NodeId>> transfer;
+    private final Replica replica;
     private final LatestCheckpoints arrived = new LatestCheckpoints();
     /** Recent checkpoints, to answer the leader's hash requests. */
     private final NavigableMap<Long, Checkpoint> kept = new TreeMap<>();
@@ -51,28 +88,43 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
     private Optional<NodeId> leader = Optional.empty();
     private long nowNanos;
     private long transferAtNanos;
-    private volatile List<Divergence> found = List.of();
+    private boolean hasNewLeader;
+    private boolean awaitsEpoch;
+    private boolean quiescent;
+    private long commitIndex;
+    private long committedNanos; // when a poll first saw commitIndex
+    private long requestedIndex;
+    private long repeatAtNanos;
 
-    /**
-     * @param transfer starts a leadership transfer, to the given successor if one is preferred. It is called repeatedly
-     *     until a quarantined leader has stepped down
-     */
+    // What the apply agent had published at the last poll.
+    private @Nullable Checkpoint quiet;
+    private @Nullable Checkpoint seal;
+    private long unknownInEpoch = ResultHashes.NO_EPOCH;
+    private long incarnation;
+
+    private volatile List<Divergence> found = List.of();
+    private volatile Optional<IndexRange> difference = Optional.empty();
+    private volatile Optional<MemberVersions> versions = Optional.empty(); // present while this server leads
+    private volatile boolean lacksLevel;
+
     public DivergenceMonitor(
             RaftCore core,
             RaftConfig config,
+            String engineVersion,
+            ResultHashes hashes,
             Quarantine quarantine,
-            Consumer<NodeMessage> sender,
             DivergenceLog log,
-            Runnable onQuarantine,
-            Consumer<Optional<NodeId>> transfer) {
+            Replica replica) {
         this.core = core;
         this.interval = config.divergenceInterval();
         this.timeoutNanos = config.electionTimeout().toNanos();
         this.quarantine = quarantine;
-        this.sender = sender;
+        this.resultsVersion = config.resultsVersion();
+        this.engineVersion = engineVersion;
+        this.hashes = hashes;
         this.log = log;
-        this.onQuarantine = onQuarantine;
-        this.transfer = transfer;
+        this.replica = replica;
+        this.incarnation = quarantine.incarnation();
     }
 
     /** Called by the apply agent. */
@@ -82,12 +134,24 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
 
     @Override
     public boolean hasWork() {
-        return !arrived.isEmpty();
+        return !arrived.isEmpty() || hasNewStanding() || hasNewQuietHash();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an unchanged checkpoint is the same object
+    private boolean hasNewStanding() {
+        return hashes.seal() != seal
+                || hashes.unknownInEpoch() != unknownInEpoch
+                || quarantine.incarnation() != incarnation;
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private boolean hasNewQuietHash() {
+        return hashes.requested() != quiet;
     }
 
     @Override
     public boolean isSteady() {
-        return judge == null || (judge.isSettled() && !quarantine.isImposed());
+        return judge == null || (judge.isSettled() && !awaitsEpoch && !quarantine.isImposed());
     }
 
     /** Sets no deadline. A leader runs a full cycle for each heartbeat, and that cycle checks the judge's timeouts. */
@@ -106,35 +170,133 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
         return List.copyOf(all.values());
     }
 
+    /** The lower bound of the reported difference without a majority, or 0. Called by any thread. */
+    public long firstDifferingIndex() {
+        return difference.map(IndexRange::from).orElse(0L);
+    }
+
+    @Override
+    public List<RaftHealth.Problem> problems() {
+        List<RaftHealth.Problem> problems = new ArrayList<>();
+        divergences().forEach(divergence -> problems.add(DivergenceLog.problemOf(divergence)));
+        difference.map(DivergenceLog::problemOf).ifPresent(problems::add);
+        versions.map(MemberVersions::problems).ifPresent(problems::addAll);
+        if (lacksLevel) {
+            problems.add(new RaftHealth.Problem(
+                    RaftHealth.Kind.VERSIONS_DIFFER,
+                    "the results of this node are not compared, because it runs a resultsVersion other than 0."
+                            + " Upgrade all members and activate library level " + LibraryFeature.HASH_RESTARTS.level()
+                            + " ('features activate')"));
+        }
+        return problems;
+    }
+
     @Override
     public void poll(Cycle cycle) {
-        if (interval == 0) {
-            return;
-        }
         nowNanos = cycle.nowNanos();
         List<Checkpoint> news = arrived.takeAll();
         for (int i = 0; i < news.size(); i++) {
             keep(news.get(i));
         }
         if (core.currentTerm() != term || !core.leader().equals(leader)) {
-            term = core.currentTerm();
-            leader = core.leader();
             onLeaderChanged();
-        } else if (!news.isEmpty()) {
-            news.forEach(this::report);
+            news = List.copyOf(kept.values()); // a new leader has none of this node's reports
         }
+        GroupState group = replica.groupState();
+        if (judge != null) {
+            judge.membership(core.membership());
+            judge.epoch(group.hashEpoch(), nowNanos);
+        }
+        requestHashIfQuiet();
+        sendReports(news);
         while (core.isQuiescent() && kept.size() > 1) { // an idle group keeps little memory
             kept.pollFirstEntry();
         }
-        DivergenceJudge judging = judge;
-        if (judging != null) {
-            judging.membership(core.membership());
-            judging.poll(nowNanos);
-            publish(judging.divergences());
+        boolean canRestart =
+                LibraryFeature.HASH_RESTARTS.isActiveAt(group.levels().library());
+        if (judge != null) {
+            lead(judge);
+            if (canRestart) {
+                appendEpochIfDue(judge, cycle);
+            }
         }
-        if (quarantine.isImposed() && core.role() == RaftRole.LEADER && nowNanos - transferAtNanos >= 0) {
+        Optional<IndexRange> recorded = group.hashEpoch().difference();
+        difference = recorded.isPresent() || judge == null ? recorded : judge.difference();
+        lacksLevel = !canRestart && interval != 0 && resultsVersion != 0 && group.requiresHistoryIds();
+    }
+
+    private void requestHashIfQuiet() {
+        if (commitIndex != core.commitIndex()) {
+            commitIndex = core.commitIndex();
+            committedNanos = nowNanos;
+        }
+        boolean isQuiet =
+                core.isQuiescent() || nowNanos - committedNanos >= QUIET_HEARTBEATS * core.heartbeatIntervalNanos();
+        if (isQuiet && requestedIndex != commitIndex && interval != 0) {
+            requestedIndex = commitIndex;
+            hashes.request(commitIndex);
+            replica.wakeApply();
+        }
+    }
+
+    private void sendReports(List<Checkpoint> news) {
+        boolean repeats = core.isQuiescent() ? !quiescent : !quiescent && nowNanos - repeatAtNanos >= 0;
+        boolean standingIsDue = hasNewLeader || repeats || hasNewStanding();
+        boolean quietIsDue = standingIsDue || hasNewQuietHash();
+        if (standingIsDue || quiescent) {
+            repeatAtNanos = nowNanos + REPEAT_NANOS;
+        }
+        hasNewLeader = false;
+        quiescent = core.isQuiescent();
+        if (standingIsDue) {
+            incarnation = quarantine.incarnation();
+            unknownInEpoch = hashes.unknownInEpoch();
+            seal = hashes.seal();
+            leader.ifPresent(this::reportStanding);
+        }
+        for (int i = 0; i < news.size(); i++) {
+            report(news.get(i));
+        }
+        if (quietIsDue) {
+            quiet = hashes.requested();
+            if (quiet != null && quiet.index() == commitIndex) {
+                report(quiet);
+            }
+            if (quiescent && judge == null) {
+                replica.flush(); // no heartbeat reply follows
+            }
+        }
+    }
+
+    private void reportStanding(NodeId to) {
+        VersionReport report =
+                new VersionReport(term, core.self(), to, incarnation, unknownInEpoch, resultsVersion, engineVersion);
+        if (judge != null) {
+            judge.onVersions(report);
+        } else {
+            replica.send(report);
+        }
+        quarantine.divergence().ifPresent(own -> confirmQuarantine(to, own));
+        if (seal != null) {
+            report(seal);
+        }
+    }
+
+    private void appendEpochIfDue(DivergenceJudge judging, Cycle cycle) {
+        Optional<HashEpoch> next = interval == 0 ? Optional.empty() : judging.nextEpoch(core.lastIndex() + 1);
+        awaitsEpoch = next.isPresent();
+        if (awaitsEpoch && judging.allowsNextEpoch(nowNanos)) {
+            replica.append(next.get(), cycle);
+            judging.epoch(replica.groupState().hashEpoch(), nowNanos);
+        }
+    }
+
+    private void lead(DivergenceJudge judging) {
+        judging.poll(nowNanos);
+        publish(judging.divergences());
+        if (quarantine.isImposed() && nowNanos - transferAtNanos >= 0) {
             transferAtNanos = nowNanos + timeoutNanos;
-            transfer.accept(successor());
+            replica.transfer(successor());
         }
     }
 
@@ -153,23 +315,16 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
         }
     }
 
-    /** A new leader has none of this node's reports, so this node sends them again. */
     private void onLeaderChanged() {
+        term = core.currentTerm();
+        leader = core.leader();
+        hasNewLeader = true;
         judge = core.role() == RaftRole.LEADER
                 ? new DivergenceJudge(core.membership(), interval, timeoutNanos, this)
                 : null;
         found = List.of();
         transferAtNanos = nowNanos;
-        leader.ifPresent(this::reportAll);
-    }
-
-    private void reportAll(NodeId to) {
-        Optional<Divergence> own = quarantine.divergence();
-        if (own.isPresent()) {
-            confirmQuarantine(to, own.get());
-        } else {
-            kept.values().forEach(this::report);
-        }
+        versions = Optional.ofNullable(judge).map(DivergenceJudge::versions);
     }
 
     private void confirmQuarantine(NodeId to, Divergence own) {
@@ -181,7 +336,7 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
     }
 
     private void send(NodeId to, long incarnation, Divergence divergence) {
-        sender.accept(new StateDiverged(
+        replica.send(new StateDiverged(
                 core.currentTerm(),
                 core.self(),
                 to,
@@ -199,7 +354,7 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
         if (judge != null) {
             judge.onReport(core.self(), checkpoint.incarnation(), checkpoint.index(), checkpoint.hash(), nowNanos);
         } else if (leader.isPresent()) {
-            sender.accept(new HashReport(
+            replica.send(new HashReport(
                     term, core.self(), leader.get(), checkpoint.index(), checkpoint.hash(), checkpoint.incarnation()));
         }
     }
@@ -228,6 +383,10 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
     public boolean admits(Message message, Stamp stamp, Cycle cycle) {
         if (message instanceof HashReport report) {
             onReport(report);
+        } else if (message instanceof VersionReport report) {
+            if (judge != null) {
+                judge.onVersions(report);
+            }
         } else if (message instanceof HashRequest request) {
             onHashRequest(request);
         } else if (message instanceof HashReply reply) {
@@ -247,15 +406,24 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
     }
 
     private void onHashRequest(HashRequest request) {
-        Checkpoint asked = kept.get(request.index());
+        Checkpoint asked = covering(request.index());
         if (asked != null) {
-            sender.accept(new HashReply(
+            replica.send(new HashReply(
                     core.currentTerm(),
                     core.self(),
                     request.from(),
                     asked.incarnation(),
                     asked.span().encode()));
         }
+    }
+
+    /** The earliest checkpoint whose span contains this index. */
+    private @Nullable Checkpoint covering(long index) {
+        return Stream.concat(kept.values().stream(), Stream.concat(Stream.ofNullable(seal), Stream.ofNullable(quiet)))
+                .filter(checkpoint ->
+                        checkpoint.index() >= index && checkpoint.span().firstIndex() <= index)
+                .min(Comparator.comparingLong(Checkpoint::index))
+                .orElse(null);
     }
 
     private void onHashReply(HashReply reply) {
@@ -274,7 +442,9 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
                 new Divergence(message.server(), message.firstIndex(), message.lastIndex(), message.index());
         if (message.server().equals(core.self())) {
             impose(message.incarnation(), divergence);
-            reportAll(message.from());
+            leader.ifPresent(
+                    this::reportStanding); // confirms the order, or shows that it is for an earlier incarnation
+            kept.values().forEach(this::report);
         } else if (message.server().equals(message.from()) && judge != null) {
             judge.onQuarantined(message.incarnation(), divergence);
         }
@@ -283,7 +453,7 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
     private void impose(long incarnation, Divergence divergence) {
         if (interval != 0 && quarantine.impose(incarnation, divergence)) {
             log.quarantine(divergence);
-            onQuarantine.run();
+            replica.wakeApply();
         }
     }
 
@@ -292,9 +462,9 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
     @Override
     public void requestHashes(NodeId server, long checkpoint) {
         if (!server.equals(core.self())) {
-            sender.accept(new HashRequest(core.currentTerm(), core.self(), server, checkpoint));
+            replica.send(new HashRequest(core.currentTerm(), core.self(), server, checkpoint));
         } else if (judge != null) {
-            Checkpoint own = kept.get(checkpoint);
+            Checkpoint own = covering(checkpoint);
             if (own != null) {
                 judge.onSpan(server, own.incarnation(), own.span());
             }
@@ -317,8 +487,8 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
     }
 
     @Override
-    public void undecidable(Verdict.Undecidable verdict) {
-        log.undecidable(verdict);
+    public void undecidable(Verdict.Undecidable verdict, IndexRange indexes) {
+        log.undecidable(verdict, indexes);
     }
 
     /** Checkpoints queued by the apply agent. Dropping old ones is safe: a difference persists in later hashes. */

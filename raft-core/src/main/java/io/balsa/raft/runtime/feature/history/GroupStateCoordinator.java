@@ -30,12 +30,14 @@ import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.state.HashEpoch;
 import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,11 +66,18 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
         }
     }
 
-    private static final class Pause extends Request<Levels> {
-        private final boolean paused;
+    /** An operator's change to the state that leaves the levels as they are. */
+    private static final class Amendment extends Request<Levels> {
+        private final LibraryFeature feature;
+        private final String action;
+        private final String purpose;
+        private final UnaryOperator<GroupState> change;
 
-        Pause(boolean paused) {
-            this.paused = paused;
+        Amendment(LibraryFeature feature, String action, String purpose, UnaryOperator<GroupState> change) {
+            this.feature = feature;
+            this.action = action;
+            this.purpose = purpose;
+            this.change = change;
         }
     }
 
@@ -143,7 +152,37 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
 
     /** Completes with the active levels once the pause or resumption is applied. */
     public CompletableFuture<Levels> pausePolicy(boolean paused) {
-        return submit(new Pause(paused));
+        return submit(new Amendment(
+                LibraryFeature.POLICY_PAUSE,
+                "pausing the membership policy",
+                "pause or resumption",
+                state -> state.withPolicyPaused(paused)));
+    }
+
+    /** Completes with the active levels once the acceptance is applied. */
+    public CompletableFuture<Levels> acceptDivergence() {
+        return submit(new Amendment(
+                LibraryFeature.HASH_RESTARTS,
+                "accepting a difference between replicas",
+                "acceptance",
+                state -> state.withHashEpoch(state.hashEpoch().acceptedAt(core.lastIndex() + 1))));
+    }
+
+    /** Appends the epoch as the leader's next entry, unless another change is under way. */
+    public void appendIfSettled(HashEpoch epoch, Cycle cycle) {
+        if (isSettled()
+                && log.committed().confirmed()
+                && cycle.nowNanos() - nextAutomaticNanos >= 0
+                && requests.stream().noneMatch(Activation.class::isInstance)) {
+            append(new StateEntry(log.committed().withHashEpoch(epoch), new CompletableFuture<>()), cycle);
+        }
+    }
+
+    private void append(Proposal entry, Cycle cycle) {
+        if (!cycle.append(entry)) {
+            nextAutomaticNanos = cycle.nowNanos() + timeoutNanos; // for instance, the disk is full
+        }
+        cycle.dispatch();
     }
 
     /** Completes with the history id. {@code despite} is the id of a history that the operator has given up, or 0. */
@@ -232,10 +271,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     public void poll(Cycle cycle) {
         Optional<Proposal> entry = advanceRequests(cycle.nowNanos());
         if (entry.isPresent()) {
-            if (!cycle.append(entry.get())) {
-                nextAutomaticNanos = cycle.nowNanos() + timeoutNanos; // for instance, the disk is full
-            }
-            cycle.dispatch();
+            append(entry.get(), cycle);
         }
         if (election.isPresent()) {
             cycle.step(election.get());
@@ -271,8 +307,8 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
                 requests.remove(request);
             } else if (request instanceof Activation activation) {
                 entry = advance(activation, survey);
-            } else if (request instanceof Pause pause) {
-                entry = advance(pause, survey);
+            } else if (request instanceof Amendment amendment) {
+                entry = advance(amendment, survey);
             } else if (request instanceof BootstrapRequest bootstrap) {
                 advance(bootstrap, survey);
             } else if (request instanceof StatusRequest status && (survey.isComplete() || survey.isExpired())) {
@@ -336,19 +372,17 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     }
 
     /**
-     * Advances a pause or resumption of the policy. The survey serves only as a timeout. Until it expires, a new
-     * cluster may still raise its library level to one that supports a pause.
+     * Advances an amendment. The survey serves only as a timeout. Until it expires, a new
+     * cluster may still raise its library level to one that supports the amendment.
      */
-    private Optional<Proposal> advance(Pause request, LevelSurvey survey) {
+    private Optional<Proposal> advance(Amendment request, LevelSurvey survey) {
         GroupState current = log.committed();
-        boolean supported =
-                LibraryFeature.POLICY_PAUSE.isActiveAt(current.levels().library());
+        boolean supported = request.feature.isActiveAt(current.levels().library());
         if (core.role() != RaftRole.LEADER) {
             fail(request, peers.notLeader());
         } else if (supported && current.confirmed() && isSettled()) {
             requests.remove(request);
-            return Optional.of(
-                    new StateEntry(current.withPolicyPaused(request.paused), request.future, "pause or resumption"));
+            return Optional.of(new StateEntry(request.change.apply(current), request.future, request.purpose));
         } else if (survey.isExpired()) {
             fail(
                     request,
@@ -356,8 +390,8 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
                             ? new ChangeRefusedException(ChangeRefusal.CHANGE_IN_PROGRESS)
                             : new ChangeRefusedException(
                                     ChangeRefusal.LEVEL_NOT_SUPPORTED,
-                                    "pausing the membership policy needs library level "
-                                            + LibraryFeature.POLICY_PAUSE.level() + " ('features activate')"));
+                                    request.action + " needs library level " + request.feature.level()
+                                            + " ('features activate')"));
         }
         return Optional.empty();
     }
@@ -555,7 +589,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     }
 
     /**
-     * The entry of an activation, of its confirmation, or of a pause or resumption. The entry takes no share of the
+     * The entry of an activation, of its confirmation, or of another change. The entry takes no share of the
      * budget for commands, so load cannot starve it.
      */
     private static final class StateEntry extends Proposal {

@@ -134,7 +134,8 @@ public final class LevelSurvey {
         if (current.requiresHistoryIds()
                 || (core.membershipIndex() == 0 && !current.enrolled().isEmpty())) {
             return new GroupState(levels, current.history(), false, current.enrolled())
-                    .withPolicyPaused(current.policyPaused());
+                    .withPolicyPaused(current.policyPaused())
+                    .withHashEpoch(current.hashEpoch());
         }
         History history = current.history().exists() ? current.history() : adoptOrCreateHistory();
         SortedMap<NodeId, Long> enrolled = new TreeMap<>();

@@ -187,12 +187,11 @@ class DivergenceCheckTest extends DivergenceFixture {
         }
 
         @Test
-        @DisplayName("non-members, and indexes that are not checkpoints")
+        @DisplayName("non-members, and indexes that are not positive")
         void nonMembersAndOtherIndexes() {
             report(1, 8, RIGHT);
 
             assertThat(report(9, 8, RIGHT)).isEmpty();
-            assertThat(report(2, 9, RIGHT)).isEmpty();
             assertThat(report(2, 0, RIGHT)).isEmpty();
             assertThat(report(2, -8, RIGHT)).isEmpty();
         }

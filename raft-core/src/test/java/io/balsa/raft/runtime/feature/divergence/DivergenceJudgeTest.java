@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Divergence;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.message.VersionReport;
 import io.balsa.raft.runtime.state.HashSpan;
+import io.balsa.raft.runtime.state.IndexRange;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -40,7 +42,7 @@ class DivergenceJudgeTest implements DivergenceJudge.Actions {
     }
 
     @Override
-    public void undecidable(Verdict.Undecidable verdict) {
+    public void undecidable(Verdict.Undecidable verdict, IndexRange difference) {
         done.add("undecidable at " + verdict.checkpoint());
     }
 
@@ -142,7 +144,7 @@ class DivergenceJudgeTest implements DivergenceJudge.Actions {
         judge.onReport(ONE, 1, 4, 44, nowNanos);
         judge.onReport(TWO, 2, 4, 55, nowNanos);
         look(PATIENCE - 1);
-        assertThat(done).isEmpty();
+        assertThat(takeDone()).containsExactly("ask 1", "ask 2");
 
         judge.onReport(THREE, 3, 4, 66, nowNanos);
         judge.onReport(ONE, 1, 8, 88, nowNanos);
@@ -150,7 +152,22 @@ class DivergenceJudgeTest implements DivergenceJudge.Actions {
         look(1);
         look(PATIENCE);
 
-        assertThat(takeDone()).containsExactly("undecidable at 4");
+        assertThat(takeDone()).containsExactly("ask 1", "ask 2", "ask 3", "undecidable at 4");
+    }
+
+    @Test
+    @DisplayName("names members whose database engines differ, until they restart")
+    void engines() {
+        judge.onVersions(new VersionReport(1, TWO, ONE, 2, -1, 0, "SQLite 3.53"));
+        judge.onVersions(new VersionReport(1, ONE, ONE, 1, -1, 0, "SQLite 3.49"));
+        assertThat(judge.versions().problems())
+                .singleElement()
+                .asString()
+                .contains("node 1 has SQLite 3.49, node 2 has SQLite 3.53");
+
+        judge.onReport(TWO, 9, 4, 44, nowNanos);
+
+        assertThat(judge.versions().problems()).isEmpty();
     }
 
     @Test
