@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
+import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.CommandValidator;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.RecordChanges;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,17 @@ class SimulationCapabilitiesTest {
         @Override
         public List<byte[]> applyAll(List<Command> commands) {
             return Collections.nCopies(commands.size(), new byte[] {2});
+        }
+    }
+
+    private record Failing(int code) implements BatchStateMachine {
+
+        @Override
+        public byte[] apply(Command command) {
+            if (command.index() % 3 == 0) {
+                throw new CommandFailedException(code, "duplicate key", null);
+            }
+            return new byte[] {(byte) command.index()};
         }
     }
 
@@ -89,6 +102,20 @@ class SimulationCapabilitiesTest {
         return Simulation.of(machines).servers(3).seeds(1, 1).run().failures().stream()
                 .map(SimulationFailure::kind)
                 .toList();
+    }
+
+    @Test
+    @DisplayName("accepts commands that fail on every replica")
+    void acceptsFailedCommands() {
+        assertThat(failuresOf(() -> new Failing(19))).isEmpty();
+    }
+
+    @Test
+    @DisplayName("finds failure codes that differ between replicas")
+    void comparesFailureCodes() {
+        AtomicInteger codes = new AtomicInteger();
+
+        assertThat(failuresOf(() -> new Failing(codes.incrementAndGet()))).containsExactly(Kind.DIVERGENCE);
     }
 
     @Test

@@ -57,12 +57,14 @@ public final class ClusterRun {
     private final Operator operator;
     private final TimerClient timerClient;
     private final TimeRollout rollout;
+    private final Deployments deployments;
     private final Overload overload;
     private final RunObserver observer;
     private final Optional<SelfManagement> selfManagement;
     private int fullCheckEvery = FULL_CHECK_INTERVAL; // in events; most checks run after every event
     private Optional<Violation> violationWhileBlocked = Optional.empty();
     private Optional<UserClients> userClients = Optional.empty();
+    private boolean recovered;
     private boolean serverIsBlocked;
     private boolean checksClients = true;
     private Optional<Watchers> watchers = Optional.empty();
@@ -114,6 +116,7 @@ public final class ClusterRun {
         }
         timerClient = new TimerClient(this);
         rollout = new TimeRollout(this);
+        deployments = new Deployments(this);
         overload = new Overload(new LoadedCluster(this), world, plan, coverage);
         nemesis.floodWith(
                 (server, draws) -> clients.get(draws.nextInt(clients.size())).flood(server, draws));
@@ -201,6 +204,7 @@ public final class ClusterRun {
 
     /** Runs the checks that need the whole cluster, once it has recovered from the faults. */
     void checkRecovered() {
+        recovered = true;
         userClients.ifPresent(UserClients::finish);
         if (plan.has(Trait.TIMED)) {
             new DeadlineChecks(this, timerClient).run(rollout);
@@ -217,6 +221,9 @@ public final class ClusterRun {
             }
             selfManagement.ifPresentOrElse(
                     cluster -> new SettlingPhase(this, cluster).run(), () -> new LivenessPhase(this).run());
+            if (recovered && plan.has(Trait.MIXED_BUILDS)) {
+                deployments.finish();
+            }
             finish();
             runScenario();
         });
@@ -317,6 +324,12 @@ public final class ClusterRun {
         userClients.ifPresent(UserClients::start);
         nemesis.start(decisions.scheduledFaults());
         operator.start(decisions.adminActions());
+        if (plan.has(Trait.MIXED_BUILDS)) {
+            deployments.start();
+        }
+        if (plan.has(Trait.FAILING_COMMANDS)) {
+            new BuildClient(this, Build.FAILING).start();
+        }
         if (plan.has(Trait.VALIDATOR)) {
             new InvalidCommands(this).start();
         }

@@ -218,7 +218,8 @@ final class LivenessPhase {
             Optional<StateMachine> machine = server.machine();
             Object ownState = machine.map(run.workload()::stateOf).orElseThrow();
             server.node()
-                    .ifPresent(node -> require("S5", node.divergences().isEmpty(), "diverged: " + node.divergences()));
+                    .filter(Deployments::reportsDifference)
+                    .ifPresent(node -> require("S5", false, "diverged: " + node.health()));
             require(
                     "L3",
                     state == null || state.equals(ownState),

@@ -53,6 +53,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
     private final TraceWriter traceWriter;
     private final RepairCounts repairs;
     private final MembershipTracker tracker;
+    private final boolean mixesBuilds;
     private final Optional<FullReplay> replay;
     private final Plan plan;
     private @Nullable Nemesis nemesis;
@@ -69,6 +70,10 @@ final class RunObserver implements SimulatedNetwork.Watcher {
             Plan plan) {
         int servers = plan.size();
         replay = plan.has(Trait.DURABLE) ? Optional.of(new FullReplay(plan.config())) : Optional.empty();
+        mixesBuilds = plan.has(Trait.MIXED_BUILDS);
+        if (mixesBuilds) {
+            replay.ifPresent(full -> full.mixBuilds(Build::ofFirstBuild));
+        }
         this.plan = plan;
         this.tracker = tracker;
         this.world = world;
@@ -393,11 +398,12 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         }
 
         @Override
-        public void onApplied(EntryRun run, long index, byte[] result) {
+        public void onApplied(EntryRun run, long index, byte[] returned) {
             world.addToHash(index);
             if (!checking) {
                 return;
             }
+            byte[] result = mixesBuilds ? Build.ofFirstBuild(returned) : returned;
             oracle.onApplied(server.id(), run, index, result);
             counters.onApplied(run, index, result);
             replay.ifPresent(full -> full.onApplied(run, index, result));

@@ -109,6 +109,8 @@ final class SimulatedServer extends SimulatedProcess {
     private @Nullable Runnable cyclePause;
     private SupportedLevels installedLevels = SupportedLevels.DEFAULT;
     private SupportedLevels runningLevels = installedLevels;
+    private int installedBuild;
+    private Optional<Build> build = Optional.empty();
     private LogPosition newestSnapshot = LogPosition.ZERO;
     private long stallNanos;
     private long syncStallNanos;
@@ -372,6 +374,16 @@ final class SimulatedServer extends SimulatedProcess {
         installedLevels = levels;
     }
 
+    /** Sets the version of the application from its next start on. */
+    void installBuild(int version) {
+        installedBuild = version;
+    }
+
+    /** The build of its latest incarnation, if the plan has builds. */
+    Optional<Build> build() {
+        return build;
+    }
+
     /** The levels that its latest incarnation supports. */
     SupportedLevels runningLevels() {
         return runningLevels;
@@ -424,12 +436,16 @@ final class SimulatedServer extends SimulatedProcess {
                 .scrubBytesPerSecond(setup.plan.faults().contains(Fault.BIT_ROT) ? SCRUB_BYTES_PER_SECOND : 0)
                 .build();
         StateMachine newMachine = setup.workload.machine(number);
-        timers = setup.plan.has(Trait.TIMED) ? setup.observer.withTimers(newMachine) : null;
+        if (setup.plan.has(Trait.MIXED_BUILDS) || setup.plan.has(Trait.FAILING_COMMANDS)) {
+            build = Optional.of(new Build(newMachine, installedBuild));
+        }
+        StateMachine built = build.isPresent() ? build.get() : newMachine;
+        timers = setup.plan.has(Trait.TIMED) ? setup.observer.withTimers(built) : null;
         runningLevels = installedLevels;
         managedProcess = managed.map(ManagedServer::newProcess);
         Probe probe = setup.observer.probeOf(this, managedProcess.isPresent() ? managedProcess.get() : Probe.NONE);
-        NodeRuntime started = new NodeRuntime(
-                partsOf(newMachine, storage), new Seams(clock, ownDraws, scheduler, probe), runningLevels);
+        NodeRuntime started =
+                new NodeRuntime(partsOf(built, storage), new Seams(clock, ownDraws, scheduler, probe), runningLevels);
         managedProcess.ifPresent(process -> process.onCreated(started));
         fileStorage = storage;
         node = started;
@@ -468,7 +484,7 @@ final class SimulatedServer extends SimulatedProcess {
                 wrapper.apply(adapt(timers == null ? withJournal(newMachine) : timers)),
                 new ObservedStorage(storage, this, setup.observer, setup.coverage),
                 managedProcess.isPresent() ? managedProcess.get().transport : setup.network.transport(),
-                setup.plan.config(),
+                build.map(own -> own.declaredIn(setup.plan.config())).orElse(setup.plan.config()),
                 Runnable::run,
                 managedProcess.map(process -> process.decisions.events).orElseGet(() -> new EventEmitter(id)),
                 managedProcess

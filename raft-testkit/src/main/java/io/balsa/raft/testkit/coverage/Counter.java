@@ -229,6 +229,10 @@ public enum Counter {
     SNAPSHOTS_REPLACED("rejected snapshots replaced", 10),
     /** A divergence survived restarts, and a rebuild removed it. */
     DATABASES_QUARANTINED("diverged databases rebuilt", 20),
+    /** After builds with different results had been mixed, a real divergence was found. */
+    DIVERGENCES_AFTER_DEPLOYMENTS("divergences found after deployments", 20),
+    /** A session's retry got the failure of an earlier attempt. */
+    FAILURES_REPEATED("failed commands retried", 100),
     /** A crash came after entries were applied to a database and before their transaction committed. */
     CRASHES_IN_TRANSACTION("crash in a database transaction", 50),
     /** A crash in a restore left the database with its old data and Raft records. */

@@ -125,11 +125,11 @@ public enum Mark {
     SENT_SNAPSHOT_CHUNK,
     SENT_HASH_REPORT,
     SENT_VERSION_REPORT,
-    /** Marks a {@code HashRequest}. It is sent only after state machines diverge, which simulated ones never do. */
-    SENT_HASH_QUESTION(Reachability.OUT_OF_REACH),
+    /** Marks a {@code HashRequest}. It is sent only after state machines diverge. */
+    SENT_HASH_QUESTION,
     /** Marks a {@code HashReply}. */
-    SENT_HASH_ANSWER(Reachability.OUT_OF_REACH),
-    SENT_STATE_DIVERGED(Reachability.OUT_OF_REACH),
+    SENT_HASH_ANSWER,
+    SENT_STATE_DIVERGED,
 
     RECEIVED_PRE_VOTE,
     RECEIVED_PRE_VOTE_REPLY,
@@ -155,9 +155,9 @@ public enum Mark {
     RECEIVED_SNAPSHOT_CHUNK,
     RECEIVED_HASH_REPORT,
     RECEIVED_VERSION_REPORT,
-    RECEIVED_HASH_QUESTION(Reachability.OUT_OF_REACH),
-    RECEIVED_HASH_ANSWER(Reachability.OUT_OF_REACH),
-    RECEIVED_STATE_DIVERGED(Reachability.OUT_OF_REACH),
+    RECEIVED_HASH_QUESTION,
+    RECEIVED_HASH_ANSWER,
+    RECEIVED_STATE_DIVERGED,
 
     ROLE_FOLLOWER,
     ROLE_PRE_CANDIDATE,

@@ -19,6 +19,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Replays the committed log once, without snapshots or restarts. A durable state machine stores the library's
@@ -39,6 +41,7 @@ public final class FullReplay {
     private final boolean isHashed;
     private final SessionTable table = new SessionTable();
     private final List<State> states = new ArrayList<>(); // by index, from 1
+    private Optional<UnaryOperator<byte[]>> ofFirstBuild = Optional.empty();
     private long hash = RollingHash.START;
     private long membershipIndex;
     private long lastCommand;
@@ -54,6 +57,11 @@ public final class FullReplay {
     /** Replaces the standard session limits. Must be called before the first entry. */
     public void limitSessions(SessionLimits limits) {
         table.limitTo(limits);
+    }
+
+    /** Allows builds whose results differ. The function converts their stored results, and their hashes are not checked. */
+    public void mixBuilds(UnaryOperator<byte[]> conversion) {
+        ofFirstBuild = Optional.of(conversion);
     }
 
     /** Records that a server has applied this entry, of any kind. Only the first report of an index counts. */
@@ -73,6 +81,9 @@ public final class FullReplay {
                     new SessionScope(GroupStates.libraryLevel(groupState), GroupStates.historyId(groupState));
             table.apply(scope, index, run.term(), run.payload(index), command -> {
                 lastCommand = index;
+                if (SessionAnswer.decode(result) instanceof SessionAnswer.Failed failed) {
+                    throw new SessionTable.ExecutionFailed(failed.code());
+                }
                 return ((SessionAnswer.Executed) SessionAnswer.decode(result)).result();
             });
             sessions = encodeSessions();
@@ -104,7 +115,8 @@ public final class FullReplay {
      *     itself
      */
     public void check(NodeId server, Map<Long, byte[]> records, long dataIndex) {
-        ByteBuffer saved = ByteBuffer.wrap(RecordJournal.replicatedBytes(records));
+        ByteBuffer saved = ByteBuffer.wrap(
+                ofFirstBuild.orElse(UnaryOperator.identity()).apply(RecordJournal.replicatedBytes(records)));
         long index = saved.getLong();
         String database = "the database of " + server + " at index " + index;
         require(index <= states.size(), database, "position");
@@ -115,7 +127,7 @@ public final class FullReplay {
         State expected = states.get((int) index - 1);
         require(dataIndex == expected.lastCommand, database, "data");
         require(saved.getLong() == expected.term, database, "term");
-        require(saved.getLong() == expected.hash, database, "hash");
+        require(saved.getLong() == expected.hash || ofFirstBuild.isPresent(), database, "hash");
         require(saved.getLong() == expected.membershipIndex, database, "membership");
         int groupBytes = Math.min(expected.groupState.remaining(), saved.remaining());
         require(saved.slice(saved.position(), groupBytes).equals(expected.groupState), database, "feature levels");

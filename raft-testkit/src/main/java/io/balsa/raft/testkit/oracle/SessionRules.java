@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,24 +34,31 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
      */
     private static final int RECLAIMING_LEVEL = 3;
 
+    /** From this level on, a command can fail. */
+    private static final int FAILING_LEVEL = 5;
+
     /** No simulated log reaches this index. */
     private static final long BEYOND_ANY_INDEX = 1L << 40;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Entry(EntryRun run, byte[] answer) {}
 
-    /** An executed command, and its result unless that was dropped. */
+    /** An executed command, and its failure, or its result unless that was dropped. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Execution(ByteBuffer command, long index, long term, byte @Nullable [] result) {
+    private record Execution(
+            ByteBuffer command, long index, long term, byte @Nullable [] result, Optional<SessionAnswer> failure) {
         int bytes() {
             return result == null ? 0 : result.length;
         }
 
         Execution withoutResult() {
-            return bytes() == 0 ? this : new Execution(command, index, term, null);
+            return bytes() == 0 ? this : new Execution(command, index, term, null, failure);
         }
 
         SessionAnswer duplicateAnswer() {
+            if (failure.isPresent()) {
+                return failure.get();
+            }
             return result == null
                     ? new SessionAnswer.ResultDropped(index, term)
                     : new SessionAnswer.Executed(index, term, /* repeated= */ true, result);
@@ -206,10 +214,15 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         if (request.sequence() - session.acknowledgedUpTo > limits.maxUnacknowledged() || !admitsResult(session)) {
             return refused(SessionRefusal.TOO_MANY_UNACKNOWLEDGED);
         }
+        if (level >= FAILING_LEVEL && SessionAnswer.decode(actualAnswer) instanceof SessionAnswer.Failed failed) {
+            session.executions.put(
+                    request.sequence(), new Execution(copy(request.command()), index, term, null, Optional.of(failed)));
+            return failed;
+        }
         byte[] result = SessionAnswer.decode(actualAnswer) instanceof SessionAnswer.Executed executed
                 ? executed.result() // the state machines' results are checked elsewhere
                 : new byte[0];
-        Execution execution = new Execution(copy(request.command()), index, term, result);
+        Execution execution = new Execution(copy(request.command()), index, term, result, Optional.empty());
         session.executions.put(
                 request.sequence(), admitsBytes(session, result.length) ? execution : execution.withoutResult());
         return new SessionAnswer.Executed(index, term, /* repeated= */ false, result);

@@ -90,6 +90,10 @@ public record Plan(
         if (isTimed(seed)) {
             traits.add(Trait.TIMED);
         }
+        traits.addAll(subset(
+                EnumSet.of(Trait.MIXED_BUILDS, Trait.FAILING_COMMANDS),
+                traits.isEmpty() ? 0.04 : 0.2,
+                Draws.stream(seed, "deployments")));
         return plan.withTraits(traits);
     }
 

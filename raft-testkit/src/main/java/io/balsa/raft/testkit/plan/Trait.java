@@ -20,6 +20,10 @@ public enum Trait {
     WATCHES,
     /** Commands take time to apply, and further clients send them at a fixed rate. */
     OVERLOAD,
+    /** Servers restart with builds whose results differ, and which declare that. */
+    MIXED_BUILDS,
+    /** The state machine fails some commands, and a client retries them. */
+    FAILING_COMMANDS,
     /** The nodes manage their own membership: see {@link Plan#selfManaged}. */
     SELF_MANAGED,
     /** A scenario starts and stops the servers, and replaces their disks. */
@@ -27,6 +31,11 @@ public enum Trait {
 
     /** Whether {@link Plan#of} draws this trait together with the others. */
     boolean isDrawn() {
-        return this != TIMED && this != OVERLOAD && this != SELF_MANAGED && this != SCRIPTED;
+        return this != TIMED
+                && this != OVERLOAD
+                && this != MIXED_BUILDS
+                && this != FAILING_COMMANDS
+                && this != SELF_MANAGED
+                && this != SCRIPTED;
     }
 }

@@ -2,17 +2,21 @@ package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
+import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.CommandValidator;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.runtime.state.ApplyScope;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -101,9 +105,8 @@ final class CheckedMachine<M extends StateMachine>
             return BatchStateMachine.super.applyAll(commands);
         }
         List<byte[]> results = new ArrayList<>();
-        for (Reply reply : Reply.ofAll(batching, commands)) {
-            results.add(check(commands.get(results.size()), reply));
-        }
+        Iterator<Reply> replies = Reply.ofAll(batching, commands).iterator();
+        commands.forEach(command -> results.add(check(command, replies.next())));
         checker.nextDeadline(this);
         return results;
     }
@@ -169,7 +172,15 @@ final class CheckedMachine<M extends StateMachine>
         lastResult = reply.result();
         copyOfLastResult = lastResult.clone();
         position = Position.ofCommand(command.index());
-        return checker.onReply(this, command, reply);
+        byte[] result = checker.onReply(this, command, reply);
+        // A simulated cluster stays at a lower level while faults keep a member from replying. The code then serves as
+        // the result.
+        if (reply.hasResult()
+                && reply.cause() instanceof CommandFailedException failed
+                && LibraryFeature.FAILED_COMMANDS.isActiveAt(ApplyScope.libraryLevel())) {
+            throw failed;
+        }
+        return result;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.Command;
+import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftNode;
@@ -220,7 +221,9 @@ public final class Ledger {
             outcomes.count(OutcomeCounts.Kind.UNKNOWN);
         } else {
             outcomes.count(OutcomeCounts.Kind.REFUSED);
-            tally(command).unresolved--;
+            if (commandFailure(failure).isEmpty()) { // a failed command has reached the state machine
+                tally(command).unresolved--;
+            }
         }
     }
 
@@ -236,6 +239,14 @@ public final class Ledger {
     /** The outcome of an operation that failed with this exception. */
     public static Outcome outcomeOf(Throwable failure) {
         return raftException(failure).map(RaftException::outcome).orElse(Outcome.UNKNOWN);
+    }
+
+    /** The state machine's exception, if it has failed the command. */
+    public static Optional<CommandFailedException> commandFailure(Throwable failure) {
+        return raftException(failure)
+                .map(Throwable::getCause)
+                .filter(CommandFailedException.class::isInstance)
+                .map(CommandFailedException.class::cast);
     }
 
     /** Unwraps the library's exception from a future's failure. */

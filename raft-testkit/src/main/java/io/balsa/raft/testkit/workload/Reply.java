@@ -2,15 +2,22 @@ package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
+import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.session.SessionAnswer;
+import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The outcome of applying a command: a result or an exception. */
+/** The outcome of applying a command: a result or an exception. A failed command counts as a result, which holds its code. */
 final class Reply {
 
     private final byte[] result;
@@ -26,9 +33,14 @@ final class Reply {
     /** Applies a command and captures its result or exception. */
     static Reply of(StateMachine machine, Command command) {
         try {
-            byte[] result = machine.apply(command);
+            Reply reply;
+            try {
+                reply = returning(machine.apply(command));
+            } catch (CommandFailedException e) {
+                reply = failing(e);
+            }
             Transactions.commit(machine);
-            return returning(result);
+            return reply;
         } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
             return new Reply(new byte[0], "threw " + e, e);
         }
@@ -49,16 +61,57 @@ final class Reply {
     static List<Reply> ofAll(BatchStateMachine machine, List<Command> commands) {
         Reply failure;
         try {
-            List<byte[]> results = machine.applyAll(commands);
+            Batch batch = new Batch(commands);
+            List<byte[]> results = machine.applyAll(batch);
             Transactions.commit(machine);
-            if (results != null && results.size() == commands.size()) {
-                return results.stream().map(Reply::returning).toList();
+            if (results != null && results.size() + batch.failed.size() == commands.size()) {
+                List<Reply> replies =
+                        new ArrayList<>(results.stream().map(Reply::returning).toList());
+                batch.failed.forEach(replies::add);
+                return replies;
             }
             failure = new Reply(new byte[0], "did not return one result per command from applyAll", null);
         } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
             failure = new Reply(new byte[0], "threw " + e + " from applyAll", e);
         }
         return Collections.nCopies(commands.size(), failure);
+    }
+
+    /** Records the commands that fail in {@link #forEach}, and goes on as a node's batch does. */
+    private static final class Batch extends AbstractList<Command> {
+        private final List<Command> commands;
+        private final SortedMap<Integer, Reply> failed = new TreeMap<>();
+
+        Batch(List<Command> commands) {
+            this.commands = commands;
+        }
+
+        @Override
+        public Command get(int offset) {
+            return commands.get(offset);
+        }
+
+        @Override
+        public int size() {
+            return commands.size();
+        }
+
+        @Override
+        public void forEach(Consumer<? super Command> action) {
+            for (int offset = 0; offset < size(); offset++) {
+                try {
+                    if (!failed.containsKey(offset)) {
+                        action.accept(get(offset));
+                    }
+                } catch (CommandFailedException e) {
+                    failed.put(offset, failing(e));
+                }
+            }
+        }
+    }
+
+    private static Reply failing(CommandFailedException failure) {
+        return new Reply(new SessionAnswer.Failed(failure.code()).encode(), "", failure);
     }
 
     private static Reply returning(byte @Nullable [] result) {
@@ -104,6 +157,9 @@ final class Reply {
 
     @Override
     public String toString() {
+        if (hasResult() && cause instanceof CommandFailedException failed) {
+            return "failed with code " + failed.code();
+        }
         return hasResult() ? "returned " + ByteFormat.of(result) : failure;
     }
 }
