@@ -44,7 +44,8 @@ module io.balsa.raft {
     exports io.balsa.raft.level to
             io.balsa.raft.coordination,
             io.balsa.raft.jackson,
-            io.balsa.raft.sqlite;
+            io.balsa.raft.sqlite,
+            io.balsa.raft.testkit;
     exports io.balsa.raft.session to
             io.balsa.raft.remote,
             io.balsa.raft.testkit;
