@@ -67,7 +67,8 @@ final class ComparedFormTest {
     void aSetOfObjectsWithIdsHasNoForm() {
         Codec<Set<Guest>> codec = JacksonCodec.of(new TypeReference<>() {});
 
-        assertThat(codec.canonicalForm(Set.of(new Guest(), new Guest()))).isEmpty();
+        assertThat(codec.canonicalForm(Set.copyOf(hall(1, 2).guests().values())))
+                .isEmpty();
     }
 
     @Test
