@@ -23,6 +23,7 @@ public final class CommandFailedException extends IllegalStateException {
      *
      * @param code from 1 to 65,535, and the same on every replica; the library uses 0 for a command that an operator has skipped
      */
+    @SuppressWarnings("exports") // applications need not read the annotation
     public CommandFailedException(int code, String message, @Nullable Throwable cause) {
         super(message, cause);
         if (code < 0 || code > Character.MAX_VALUE) {

@@ -69,7 +69,9 @@ class FailedCommandsTest {
         assertThat(codeOf(writes.get(1))).isEqualTo(19);
         assertThat(writes.get(2).join().result()).asString().isEqualTo("3");
         assertThat(codeOf(forwarded)).isEqualTo(19);
-        assertThat(failureOf(forwarded)).hasMessageContaining("duplicate key in " + databases.get(leader));
+        assertThat(failureOf(forwarded))
+                .hasMessageContaining(
+                        "duplicate key in " + databases.get(leader).hashCode());
         ALL.forEach(id -> assertThat(cluster.node(id).health().problems()).isEmpty());
         cluster.assertNothingWaits();
     }

@@ -64,7 +64,7 @@ final class SumDatabase implements DurableStateMachine, QueryHandler {
         String text = new String(command.data(), UTF_8);
         call("+" + text);
         if (text.equals("duplicate")) {
-            throw new CommandFailedException(19, "duplicate key in " + this, null);
+            throw new CommandFailedException(19, "duplicate key in " + hashCode(), null);
         }
         if (rejectsMalformed && !text.matches("\\d+")) {
             return "malformed".getBytes(UTF_8);
