@@ -93,6 +93,11 @@ class MixedElectionIT {
     void shareTheBootstrapWindow(Build writer, Build reader) throws IOException {
         start(Map.of(1, writer, 2, writer));
         cluster.kill(2);
+        if (writer.libraryLevel() > reader.libraryLevel()) {
+            // With a recent reply from node 2, node 1 could activate a level that the reader lacks.
+            cluster.kill(1);
+            cluster.start(1, writer);
+        }
         cluster.start(3, writer);
         awaitWindowForNodeTwo();
         cluster.check();
