@@ -267,7 +267,9 @@ final class ReplicaAssembly {
     }
 
     private void plugInTime(Features features) {
-        Timekeeper timekeeper = new Timekeeper(core, groupLog, replicated.time(), seams.clock(), pacer, wakeConsensus);
+        BooleanSupplier migrating = () -> pacer.isPaused() || replicated.isChangingLevel();
+        Timekeeper timekeeper =
+                new Timekeeper(core, groupLog, replicated.time(), seams.clock(), migrating, wakeConsensus);
         features.duties().add(timekeeper);
         features.proposalFilters().add(timekeeper);
         features.proposalHooks().add(timekeeper);

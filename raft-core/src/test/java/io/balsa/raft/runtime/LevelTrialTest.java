@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.ChangeRefusedException;
+import io.balsa.raft.Command;
 import io.balsa.raft.Levels;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.cluster.ChangeRefusal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,9 +31,42 @@ class LevelTrialTest {
             SteppedNode.voters(1, 2, 3),
             SteppedNode.config().build(),
             parts -> SteppedNode.replacing(
-                    parts, databases.computeIfAbsent(parts.self().value(), id -> new SumDatabase()), parts.options()));
+                    parts,
+                    databases.computeIfAbsent(parts.self().value(), id -> new TimedDatabase()),
+                    parts.options()));
     private final List<Long> triedSums = new ArrayList<>();
     private long leader;
+    private Runnable migration = () -> {}; // the leader's
+    private long logTime;
+
+    private final class TimedDatabase extends SumDatabase implements TimedStateMachine {
+
+        private long deadline = NO_DEADLINE;
+
+        @Override
+        public byte[] apply(Command command) {
+            deadline = command.time() + 8000;
+            return super.apply(command);
+        }
+
+        @Override
+        public long nextDeadline() {
+            return deadline;
+        }
+
+        @Override
+        public void advance(long now) {
+            logTime = now;
+            deadline = now >= deadline ? NO_DEADLINE : deadline;
+        }
+
+        @Override
+        public void levelChanged(int from, int to) {
+            if (equals(databases.get(leader))) {
+                migration.run();
+            }
+        }
+    }
 
     @BeforeEach
     void start() {
@@ -85,6 +120,27 @@ class LevelTrialTest {
                 .hasMessageContaining("duplicate mail"));
         assertThat(during).isCompleted();
         assertThat(cluster.node(leader).levels().orElseThrow().application()).isEqualTo(1);
+    }
+
+    @Test
+    void logTimeStandsStillDuringTheTrialAndTheMigration() {
+        assertThat(cluster.propose(leader, "1")).isCompleted();
+        long before = logTime;
+        migration = () -> {
+            cluster.server(leader).agents.block("apply");
+            cluster.advance(Duration.ofSeconds(4));
+            cluster.server(leader).agents.unblock("apply");
+        };
+        CompletableFuture<Levels> activation = activate();
+        cluster.advance(Duration.ofSeconds(20));
+
+        endTrial();
+
+        assertThat(activation).isCompleted();
+        assertThat(cluster.propose(leader, "1")).isCompleted();
+        assertThat(logTime - before).isLessThan(1000);
+        cluster.advance(Duration.ofSeconds(9));
+        assertThat(logTime - before).isGreaterThanOrEqualTo(8000);
     }
 
     @Test

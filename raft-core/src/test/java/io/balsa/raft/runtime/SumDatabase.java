@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** A transactional sum of decimal commands. It keeps every transaction, so that a test can lose the latest. */
-final class SumDatabase implements DurableStateMachine, QueryHandler {
+class SumDatabase implements DurableStateMachine, QueryHandler {
 
     record Transaction(long sum, Map<Long, byte[]> records) {}
 

@@ -53,6 +53,7 @@ public final class ReplicatedState {
     private long lastTerm;
     private long lastExecuted; // the last entry that called the state machine for a result, outside a batch
     private volatile boolean sessionsFull;
+    private volatile boolean changingLevel;
 
     /** The library's sections of a snapshot, decoded. */
     public record Sections(
@@ -130,11 +131,13 @@ public final class ReplicatedState {
         if (next.levels().application() != from) {
             enterScope();
             try {
+                changingLevel = true;
                 stateMachine.levelChanged(from, next.levels().application());
             } catch (Throwable e) {
                 failures.locate(e, index, index, lastTerm, false);
                 throw e;
             } finally {
+                changingLevel = false;
                 ApplyScope.leave();
             }
         }
@@ -309,6 +312,11 @@ public final class ReplicatedState {
 
     public Failures failures() {
         return failures;
+    }
+
+    /** Whether the state machine is inside {@code levelChanged}, which may run a long migration. Called by any thread. */
+    public boolean isChangingLevel() {
+        return changingLevel;
     }
 
     public GroupState group() {

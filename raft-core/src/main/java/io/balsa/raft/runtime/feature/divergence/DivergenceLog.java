@@ -84,7 +84,7 @@ public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, 
                 "replicas returned different results " + from(difference)
                         + ", and no majority agreed. Either the state machine is not deterministic,"
                         + " or a build changed its results without a new resultsVersion. Compare the states with 'balsa verify',"
-                        + " then replace those that differ, or accept the difference ('balsa accept-divergence', from library level "
+                        + " then restore the cluster from the right replica, or accept the difference ('balsa accept-divergence', from library level "
                         + LibraryFeature.HASH_RESTARTS.level() + ")");
     }
 

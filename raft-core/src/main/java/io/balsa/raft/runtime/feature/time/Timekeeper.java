@@ -8,7 +8,6 @@ import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.consensus.Duty;
-import io.balsa.raft.runtime.consensus.Pacer;
 import io.balsa.raft.runtime.consensus.ProposalFilter;
 import io.balsa.raft.runtime.consensus.ProposalHook;
 import io.balsa.raft.runtime.feature.history.GroupLog;
@@ -19,6 +18,7 @@ import io.balsa.raft.runtime.state.TimeEntry;
 import io.balsa.raft.storage.EntryKind;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Appends a leader's time entries (ADR 108). An entry is appended before commands, at the state machine's deadline, and
@@ -44,7 +44,7 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
     private final GroupLog log;
     private final LogTime time;
     private final Clock clock;
-    private final Pacer pacer;
+    private final BooleanSupplier migrating;
     private volatile long term; // the last term in which this node counted time
     private long countedMillis; // the sum of the time entries of the counted term
     private long countedUntilNanos;
@@ -55,9 +55,13 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
     private boolean scheduled;
     private long dueNanos;
 
-    /** @param wake requests a full cycle */
-    public Timekeeper(RaftCore core, GroupLog log, LogTime time, Clock clock, Pacer pacer, Runnable wake) {
-        this.pacer = pacer;
+    /**
+     * @param migrating whether commands wait for a migration or its trial
+     * @param wake requests a full cycle
+     */
+    public Timekeeper(
+            RaftCore core, GroupLog log, LogTime time, Clock clock, BooleanSupplier migrating, Runnable wake) {
+        this.migrating = migrating;
         this.core = core;
         this.log = log;
         this.time = time;
@@ -85,7 +89,7 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
     /**
      * Whether this node counts time in the current term. Counting starts once the node leads and the level of log time
      * is committed. The time without a leader is thus not counted, so an outage expires nothing. Neither is a
-     * pause of all commands.
+     * migration, during which no lease can be renewed.
      */
     private boolean counts() {
         if (core.role() != RaftRole.LEADER) {
@@ -100,8 +104,11 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
             stamped = false;
             term = core.currentTerm();
         }
-        if (pacer.isPaused()) {
+        if (migrating.getAsBoolean()) {
             countedUntilNanos = clock.nanoTime();
+            // Even a quiescent leader looks again, to notice the end.
+            scheduled = true;
+            dueNanos = countedUntilNanos + core.heartbeatIntervalNanos();
             return false;
         }
         return term == core.currentTerm();
@@ -130,7 +137,7 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
             return;
         }
         long nowNanos = clock.nanoTime();
-        if (nowNanos - dueNanos < 0) {
+        if (nowNanos - dueNanos < 0 || !counts()) {
             return;
         }
         if (append(nowNanos, cycle)) {
