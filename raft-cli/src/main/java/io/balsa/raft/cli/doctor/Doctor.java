@@ -354,7 +354,8 @@ public final class Doctor {
                         "REPLICAS_DIFFER",
                         Finding.REPLICAS_DIFFER,
                         "look for a nondeterministic command or an undeclared change of results, compare the replicas with"
-                                + " 'verify', replace those that differ, then run 'accept-divergence'"
+                                + " 'verify', restore the cluster from one if they differ, or else run"
+                                + " 'accept-divergence'"
                                 + (hosts.isEmpty() ? "" : " with --group"))
                 .or(this::overload)
                 .or(() -> ownProblem(
