@@ -43,6 +43,7 @@ import io.balsa.raft.message.SnapshotBytes;
 import io.balsa.raft.message.SnapshotChunk;
 import io.balsa.raft.message.StateDiverged;
 import io.balsa.raft.message.TimeoutNow;
+import io.balsa.raft.message.VersionReport;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.host.HostTargets;
 import io.balsa.raft.runtime.state.GroupState;
@@ -136,8 +137,10 @@ final class PeerTargets {
                 .checking((input, message) -> {
                     byte[] prefix = Arrays.copyOf(input, MessageCodec.stampBytes(ByteBuffer.wrap(input)));
                     byte[] encoded = Bytes.of(MessageCodec.encode(prefix, message));
-                    // These messages borrow the encoding of a pre-vote, and ignore some of its fields.
-                    boolean ignoresFields = message instanceof HistoryMessage || message instanceof RemovalInquiry;
+                    // These messages borrow the encoding of another, and ignore some of its fields.
+                    boolean ignoresFields = message instanceof HistoryMessage
+                            || message instanceof RemovalInquiry
+                            || message instanceof VersionReport;
                     Target.require(
                             ignoresFields
                                     ? message.equals(MessageCodec.decode(ByteBuffer.wrap(encoded)))
@@ -171,6 +174,7 @@ final class PeerTargets {
                 new ForwardedResult(2, ONE, TWO, id, POSITION, Samples.payload()),
                 ForwardedFailure.invalid(2, ONE, TWO, id),
                 new HashReport(2, ONE, TWO, 9, 11, 4),
+                new VersionReport(2, ONE, TWO, 4, -1, 1, "SQLite 3"),
                 new ReplacementRequest(2, ONE, TWO, Samples.SNAPSHOT),
                 new ChunkRequest(2, ONE, TWO, Samples.SNAPSHOT, 10),
                 new SnapshotChunk(2, ONE, TWO, Samples.SNAPSHOT, 10, SnapshotBytes.of(ByteBuffer.allocate(8))),
