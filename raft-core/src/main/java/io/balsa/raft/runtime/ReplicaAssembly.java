@@ -406,11 +406,6 @@ final class ReplicaAssembly {
         }
 
         @Override
-        public void flush() {
-            sender.flush();
-        }
-
-        @Override
         public void wakeApply() {
             apply.requestFullCycle();
         }

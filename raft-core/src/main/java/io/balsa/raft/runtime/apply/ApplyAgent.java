@@ -393,7 +393,7 @@ public final class ApplyAgent extends AbstractAgent {
     private void endCycle(long commitIndex) {
         if (!stopped) {
             replicated.publishDeadline();
-            replicated.hashes().publishIfRequested();
+            replicated.hashes().publish();
         }
         committed.releaseBefore(position.index() + 1);
         if (snapshots.mayBeDue(position)) {
@@ -691,7 +691,6 @@ public final class ApplyAgent extends AbstractAgent {
                 || (reads.hasReady() && isCurrent())
                 || watches.hasWork()
                 || loads.hasArrived()
-                || (replicated.hashes().isRequestDue() && isCurrent() && !quarantine.isImposed())
                 || restorer.hasWork(committed.commitIndex())
                 || (!restorer.isPending() && home.mustPrepare(loads))
                 || (hasState() && (quarantine.isImposed() ? isAwaited() : canApply()));

@@ -37,10 +37,9 @@ public final class ResultHashes {
     private long lastCheckpointHash;
     private HashEpoch epoch = HashEpoch.FIRST;
     private boolean versionDiffers; // from the epoch's, and the window still has the hashes of that version
-    private long servedIndex;
     private volatile long unknownInEpoch = NO_EPOCH;
     private volatile long requestedIndex;
-    private volatile @Nullable Checkpoint requested;
+    private volatile @Nullable Checkpoint published;
     private volatile @Nullable Checkpoint seal;
 
     /** The hashes that a durable state machine stores. {@code checkpoint} is 0 if none is known. */
@@ -137,8 +136,7 @@ public final class ResultHashes {
     void adopt(HashEpoch stored, OptionalLong storedSeal) {
         boolean sealed = window != null && stored.sealIndex() > 0 && storedSeal.isPresent();
         seal = sealed ? single(stored.sealIndex(), storedSeal.getAsLong()) : null;
-        requested = null;
-        servedIndex = 0;
+        published = null;
         enter(stored);
     }
 
@@ -161,37 +159,35 @@ public final class ResultHashes {
         return new Checkpoint(quarantine.incarnation(), index, hash, HashSpan.of(index, hash));
     }
 
-    /** Asks for the hash at this index, if a cycle of the apply agent ends there. Called by any thread, which then wakes that agent. */
+    /** Asks for the hash at this index, if the state stays there. Called by any thread, which then checks {@link #requested}. */
     public void request(long index) {
         requestedIndex = index;
     }
 
-    public boolean isRequestDue() {
-        return window != null && window.lastIndex() == requestedIndex && window.lastIndex() != servedIndex;
-    }
-
-    /** Called at the end of each cycle. */
-    public void publishIfRequested() {
-        if (window == null || !isRequestDue()) {
+    /** Publishes the last hash, so that a request need not wake the apply agent. Called at the end of each of its cycles. */
+    public void publish() {
+        Checkpoint before = published;
+        if (window == null || (before != null && before.index() == window.lastIndex())) {
             return;
         }
-        servedIndex = window.lastIndex();
         Checkpoint last = lastOf(window);
-        if (last != null) {
-            Checkpoint sealed = seal;
-            if (sealed != null
-                    && sealed.span().firstIndex() < sealed.index()
-                    && last.index() - sealed.index() > interval) {
-                seal = single(sealed.index(), sealed.hash()); // an idle group keeps little memory
-            }
-            requested = last;
+        published = last;
+        Checkpoint sealed = seal;
+        if (sealed != null
+                && sealed.span().firstIndex() < sealed.index()
+                && requestedIndex > sealed.index()
+                && window.lastIndex() - sealed.index() > interval) {
+            seal = single(sealed.index(), sealed.hash()); // a group that is often idle keeps little memory
+        }
+        if (last != null && last.index() == requestedIndex) {
             onPublished.run();
         }
     }
 
-    /** The result of the latest {@link #request} that was served. Called by any thread. */
+    /** The hash at the index of the latest {@link #request}, if the state is there and knows it. Called by any thread. */
     public @Nullable Checkpoint requested() {
-        return requested;
+        Checkpoint last = published;
+        return last != null && last.index() == requestedIndex ? last : null;
     }
 
     /** The hash at {@link HashEpoch#sealIndex}, if it is known. Called by any thread. */

@@ -171,6 +171,10 @@ public final class DivergenceCheck {
     }
 
     private @Nullable Long hashOfQuorum(NavigableMap<NodeId, Long> hashes) {
+        Long first = hashes.firstEntry().getValue();
+        if (Collections.frequency(hashes.values(), first) == hashes.size()) {
+            return isQuorum(hashes.keySet()) ? first : null;
+        }
         for (long hash : new TreeSet<>(hashes.values())) {
             SortedSet<NodeId> same = new TreeSet<>(hashes.keySet());
             same.removeIf(server -> !Long.valueOf(hash).equals(hashes.get(server)));
@@ -196,7 +200,11 @@ public final class DivergenceCheck {
     }
 
     private static boolean isMajority(SortedSet<NodeId> voters, Set<NodeId> servers) {
-        return voters.stream().filter(servers::contains).count() > voters.size() / 2;
+        int count = 0;
+        for (NodeId voter : voters) {
+            count += servers.contains(voter) ? 1 : 0;
+        }
+        return count > voters.size() / 2;
     }
 
     /**

@@ -52,10 +52,8 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
     /** What the monitor needs from the rest of its replica. */
     public interface Replica {
 
-        /** Sends a message. A report waits for the next flush. */
+        /** Sends a message. On a standalone node, a report leaves with the next heartbeat reply. */
         void send(NodeMessage message);
-
-        void flush();
 
         /** Requests a full cycle of the apply agent. */
         void wakeApply();
@@ -93,7 +91,6 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
     private boolean quiescent;
     private long commitIndex;
     private long committedNanos; // when a poll first saw commitIndex
-    private long requestedIndex;
     private long repeatAtNanos;
 
     // What the apply agent had published at the last poll.
@@ -146,7 +143,8 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
 
     @SuppressWarnings("ReferenceEquality")
     private boolean hasNewQuietHash() {
-        return hashes.requested() != quiet;
+        Checkpoint requested = hashes.requested();
+        return requested != null && requested != quiet;
     }
 
     @Override
@@ -232,10 +230,8 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
         }
         boolean isQuiet =
                 core.isQuiescent() || nowNanos - committedNanos >= QUIET_HEARTBEATS * core.heartbeatIntervalNanos();
-        if (isQuiet && requestedIndex != commitIndex && interval != 0) {
-            requestedIndex = commitIndex;
+        if (isQuiet) {
             hashes.request(commitIndex);
-            replica.wakeApply();
         }
     }
 
@@ -258,12 +254,10 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
             report(news.get(i));
         }
         if (quietIsDue) {
-            quiet = hashes.requested();
-            if (quiet != null && quiet.index() == commitIndex) {
+            Checkpoint requested = hashes.requested();
+            if (requested != null) {
+                quiet = requested;
                 report(quiet);
-            }
-            if (quiescent && judge == null) {
-                replica.flush(); // no heartbeat reply follows
             }
         }
     }
@@ -420,6 +414,7 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
     /** The earliest checkpoint whose span contains this index. */
     private @Nullable Checkpoint covering(long index) {
         return Stream.concat(kept.values().stream(), Stream.concat(Stream.ofNullable(seal), Stream.ofNullable(quiet)))
+                .filter(checkpoint -> checkpoint.incarnation() == incarnation)
                 .filter(checkpoint ->
                         checkpoint.index() >= index && checkpoint.span().firstIndex() <= index)
                 .min(Comparator.comparingLong(Checkpoint::index))
