@@ -64,6 +64,7 @@ public enum Mark {
     SESSION_KEPT_ALIVE,
     SESSION_CLOSED,
     SESSION_EXECUTED,
+    SESSION_FAILED,
     /** Needs a MiB of unacknowledged results. */
     SESSION_RESULT_DROPPED(Reachability.OUT_OF_REACH),
     SESSION_REFUSED,

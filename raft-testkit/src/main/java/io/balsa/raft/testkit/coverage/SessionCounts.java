@@ -35,6 +35,8 @@ final class SessionCounts {
         } else if (result instanceof SessionAnswer.Executed executed) {
             coverage.see(Mark.SESSION_EXECUTED);
             coverage.count(Counter.DUPLICATES_SUPPRESSED, executed.repeated() ? 1 : 0);
+        } else if (result instanceof SessionAnswer.Failed) {
+            coverage.see(Mark.SESSION_FAILED);
         } else if (result instanceof SessionAnswer.ResultDropped) {
             coverage.see(Mark.SESSION_RESULT_DROPPED);
             coverage.count(Counter.DUPLICATES_SUPPRESSED);

@@ -33,9 +33,9 @@ final class CheckedMachine<M extends StateMachine>
         /**
          * Checks the reply to a command.
          *
-         * @return the result to give to the node
+         * @return the reply to give to the node
          */
-        byte[] onReply(CheckedMachine<M> machine, Command command, Reply reply);
+        Reply onReply(CheckedMachine<M> machine, Command command, Reply reply);
 
         /** Checks the reply to a call of {@code advance}. */
         void onAdvanced(CheckedMachine<M> machine, long now, Reply reply);
@@ -172,15 +172,15 @@ final class CheckedMachine<M extends StateMachine>
         lastResult = reply.result();
         copyOfLastResult = lastResult.clone();
         position = Position.ofCommand(command.index());
-        byte[] result = checker.onReply(this, command, reply);
+        Reply given = checker.onReply(this, command, reply);
         // A simulated cluster stays at a lower level while faults keep a member from replying. The code then serves as
         // the result.
-        if (reply.hasResult()
-                && reply.cause() instanceof CommandFailedException failed
+        if (given.hasResult()
+                && given.cause() instanceof CommandFailedException failed
                 && LibraryFeature.FAILED_COMMANDS.isActiveAt(ApplyScope.libraryLevel())) {
             throw failed;
         }
-        return result;
+        return given.result();
     }
 
     @Override

@@ -89,7 +89,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     private final class ReplyChecker implements Checker<M> {
 
         @Override
-        public byte[] onReply(CheckedMachine<M> machine, Command command, Reply reply) {
+        public Reply onReply(CheckedMachine<M> machine, Command command, Reply reply) {
             String machineName = machine.toString();
             trace.ifPresent(sink -> sink.accept(
                     machineName,
@@ -101,17 +101,16 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                 }
                 return known.get()
                         .reply()
-                        .result()
-                        .clone(); // return the first result, so that a mismatch causes no further failures
+                        .copy(); // return the first result, so that a mismatch causes no further failures
             }
             AppliedCommands.Entry entry = AppliedCommands.entry(command, reply, machine);
             if (!reply.hasResult()) {
                 fail(() -> diagnoser.onNoResult(entry));
-                return reply.result();
+                return reply;
             }
             appliedCommands.add(entry);
             ledger.runRecordingViolation(() -> ledger.onApplied(machine.server(), command, reply.result()));
-            return reply.result();
+            return reply;
         }
 
         @Override
