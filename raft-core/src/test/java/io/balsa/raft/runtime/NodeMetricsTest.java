@@ -120,7 +120,7 @@ class NodeMetricsTest {
         assertThat(gauges)
                 .contains("raft_commit_seconds")
                 .allMatch(name ->
-                        name.matches("raft_[a-z_]+(_seconds|_bytes|_entries|_ratio|_per_second|_reads|_apply)"));
+                        name.matches("raft_[a-z_]+(_seconds|_bytes|_entries|_ratio|_per_second|_reads|_apply|_index)"));
     }
 
     @Test

@@ -54,7 +54,8 @@ class SessionCountsTest {
         applies(3, new SessionAnswer.Closed());
         applies(4, new SessionAnswer.Executed(4, 1, /* repeated= */ false, new byte[0]));
         applies(5, new SessionAnswer.ResultDropped(4, 1));
-        long index = 6;
+        applies(6, new SessionAnswer.Failed(19));
+        long index = 7;
         for (SessionRefusal reason : SessionRefusal.values()) {
             applies(index++, new SessionAnswer.Refused(reason));
         }

@@ -20,7 +20,7 @@ public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, 
 
     /** The likeliest harmless cause of a quarantine, and the way back. */
     private static final String ADVICE =
-            "If a new build changed the results, roll it back or give it a new resultsVersion."
+            "If a new build changed the results, give it a new resultsVersion, or roll it back while only a minority runs it."
                     + " Start a node that has a database once with rebuildState(); wipe any other node if the quarantine returns";
 
     /** Logs, on the leader, that a server has diverged. */
