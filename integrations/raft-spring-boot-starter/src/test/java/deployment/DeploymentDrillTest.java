@@ -115,10 +115,14 @@ class DeploymentDrillTest {
 
     private void forgetToDeclareResults() throws IOException {
         restart(1, REWORDED);
-        assertThat(awaitDoctor("DIVERGED:")).contains("previous build", "rebuildState", "resultsVersion");
+        assertThat(awaitDoctor("DIVERGED:")).contains("rebuildState", "resultsVersion");
         awaitWrites();
 
-        deployOn(1, "--" + find("balsa.node.rebuild-state=\\w+", page));
+        String declared = "--balsa.config.results-version=2";
+        deployOn(1, REWORDED, declared, "--" + find("balsa.node.rebuild-state=\\w+", page));
+        follow("verify").succeeded();
+        deployOn(2, REWORDED, declared);
+        deployOn(3, REWORDED, declared);
     }
 
     private void migrate() throws IOException {

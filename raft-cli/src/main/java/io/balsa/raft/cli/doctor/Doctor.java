@@ -343,9 +343,8 @@ public final class Doctor {
         return ownProblem(
                 "DIVERGED",
                 Finding.DIVERGED,
-                "if a deployment changed the results of commands, return that server to the previous build, with"
-                        + " rebuildState if it has a database, then deploy with a new resultsVersion; otherwise see the"
-                        + " log of that server");
+                "if a deployment changed the results of commands, start that server with a new resultsVersion, and with"
+                        + " rebuildState if it has a database, then deploy that build to the others; otherwise see the log of that server");
     }
 
     /** These can last through a rolling restart, so they come last and hide no other finding. */
