@@ -3,8 +3,10 @@ package io.balsa.raft.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.Command;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
@@ -110,7 +112,34 @@ class CongestedHostTest {
     }
 
     private RaftHost start(long id, Transport transport) {
-        return nodes.start(nodes.hostBuilder(id).transport(transport).stateMachines(group -> command -> new byte[0]));
+        return nodes.start(nodes.hostBuilder(id).transport(transport).stateMachines(group -> new Unpaced()));
+    }
+
+    /** A leader appends renewals at once. After a pause, it would hold other commands back until earlier ones are applied. */
+    private static final class Unpaced implements TimedStateMachine {
+
+        @Override
+        public byte[] apply(Command command) {
+            return new byte[0];
+        }
+
+        @Override
+        public boolean isRenewal(ByteBuffer command) {
+            return true;
+        }
+
+        @Override
+        public boolean usesTime() {
+            return false;
+        }
+
+        @Override
+        public long nextDeadline() {
+            return NO_DEADLINE;
+        }
+
+        @Override
+        public void advance(long now) {}
     }
 
     private record ThrottledTransport(Transport http, Semaphore readableBytes) implements Transport {
