@@ -267,9 +267,9 @@ final class ReplicaAssembly {
     }
 
     private void plugInTime(Features features) {
-        BooleanSupplier migrating = () -> pacer.isPaused() || replicated.isChangingLevel();
+        BooleanSupplier migrating = () -> groupState.isTryingMigration() || replicated.isChangingLevel();
         Timekeeper timekeeper =
-                new Timekeeper(core, groupLog, replicated.time(), seams.clock(), migrating, wakeConsensus);
+                new Timekeeper(core, groupLog, replicated.time(), seams.clock(), pacer, migrating, wakeConsensus);
         features.duties().add(timekeeper);
         features.proposalFilters().add(timekeeper);
         features.proposalHooks().add(timekeeper);

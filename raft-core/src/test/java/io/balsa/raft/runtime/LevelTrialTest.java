@@ -126,6 +126,7 @@ class LevelTrialTest {
     void logTimeStandsStillDuringTheTrialAndTheMigration() {
         assertThat(cluster.propose(leader, "1")).isCompleted();
         long before = logTime;
+        cluster.advance(Duration.ofMillis(3500));
         migration = () -> {
             cluster.server(leader).agents.block("apply");
             cluster.advance(Duration.ofSeconds(4));
@@ -138,9 +139,9 @@ class LevelTrialTest {
 
         assertThat(activation).isCompleted();
         assertThat(cluster.propose(leader, "1")).isCompleted();
-        assertThat(logTime - before).isLessThan(1000);
+        assertThat(logTime - before).isBetween(3500L, 4500L);
         cluster.advance(Duration.ofSeconds(9));
-        assertThat(logTime - before).isGreaterThanOrEqualTo(8000);
+        assertThat(logTime - before).isGreaterThanOrEqualTo(11_500);
     }
 
     @Test

@@ -284,6 +284,10 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
         gate.pollBootstrap(cycle);
     }
 
+    public boolean isTryingMigration() {
+        return trials.isPresent() && trials.get().isRunning();
+    }
+
     private boolean awaitsAppend(Levels levels) {
         return requests.stream()
                 .anyMatch(request -> request instanceof Activation activation

@@ -67,6 +67,12 @@ public final class LevelTrials {
         }
     }
 
+    /** Whether the database has a migration to try, and has not finished that. */
+    boolean isRunning() {
+        Trial trial = open;
+        return trial != null && trial.hasWork && !trial.outcome.isDone();
+    }
+
     /** Abandons the open trial. Called by any thread. */
     void stop() {
         Trial trial = open;
@@ -84,6 +90,7 @@ public final class LevelTrials {
         private final GroupState current;
         private final Levels levels;
         private final CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
+        private volatile boolean hasWork;
 
         private Trial(GroupState current, Levels levels) {
             this.current = current;
@@ -112,7 +119,11 @@ public final class LevelTrials {
             }
             machine.levelTrial(current.levels().application(), levels.application())
                     .ifPresentOrElse(
-                            work -> background.execute(() -> runUntilAbandoned(work)), () -> end(Optional.empty()));
+                            work -> {
+                                hasWork = true;
+                                background.execute(() -> runUntilAbandoned(work));
+                            },
+                            () -> end(Optional.empty()));
             return true;
         }
 

@@ -8,6 +8,7 @@ import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.Pacer;
 import io.balsa.raft.runtime.consensus.ProposalFilter;
 import io.balsa.raft.runtime.consensus.ProposalHook;
 import io.balsa.raft.runtime.feature.history.GroupLog;
@@ -44,6 +45,7 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
     private final GroupLog log;
     private final LogTime time;
     private final Clock clock;
+    private final Pacer pacer;
     private final BooleanSupplier migrating;
     private volatile long term; // the last term in which this node counted time
     private long countedMillis; // the sum of the time entries of the counted term
@@ -52,15 +54,24 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
     private long busyNanos; // when the last commands were appended
     private long awaitedIndex; // the index of the last time entry that was appended for a deadline
     private long retryNanos;
+    private boolean sawMigration; // at heldNanos
+    private long heldNanos;
     private boolean scheduled;
     private long dueNanos;
 
     /**
-     * @param migrating whether commands wait for a migration or its trial
+     * @param migrating whether a migration or its trial is running
      * @param wake requests a full cycle
      */
     public Timekeeper(
-            RaftCore core, GroupLog log, LogTime time, Clock clock, BooleanSupplier migrating, Runnable wake) {
+            RaftCore core,
+            GroupLog log,
+            LogTime time,
+            Clock clock,
+            Pacer pacer,
+            BooleanSupplier migrating,
+            Runnable wake) {
+        this.pacer = pacer;
         this.migrating = migrating;
         this.core = core;
         this.log = log;
@@ -102,16 +113,26 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
             countedMillis = 0;
             awaitedIndex = 0;
             stamped = false;
+            sawMigration = false;
             term = core.currentTerm();
         }
-        if (migrating.getAsBoolean()) {
-            countedUntilNanos = clock.nanoTime();
-            // Even a quiescent leader looks again, to notice the end.
-            scheduled = true;
-            dueNanos = countedUntilNanos + core.heartbeatIntervalNanos();
+        return term == core.currentTerm() && !isHeld();
+    }
+
+    /** Whether time entries must wait for a change of level. Also leaves the time of a running migration out of the count. */
+    private boolean isHeld() {
+        if (sawMigration) {
+            countedUntilNanos += clock.nanoTime() - heldNanos;
+        }
+        sawMigration = migrating.getAsBoolean();
+        if (!sawMigration && !pacer.isPaused()) {
             return false;
         }
-        return term == core.currentTerm();
+        heldNanos = clock.nanoTime();
+        // Even a quiescent leader looks again, to notice the end.
+        scheduled = true;
+        dueNanos = heldNanos + core.heartbeatIntervalNanos();
+        return true;
     }
 
     /** Appends a time entry if log time is out of date, just before the core is given a batch of commands. */
@@ -136,10 +157,10 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
         if (!scheduled) {
             return;
         }
-        long nowNanos = clock.nanoTime();
-        if (nowNanos - dueNanos < 0 || !counts()) {
+        if (clock.nanoTime() - dueNanos < 0 || !counts()) {
             return;
         }
+        long nowNanos = clock.nanoTime();
         if (append(nowNanos, cycle)) {
             awaitedIndex = core.lastIndex();
         } else {
