@@ -38,6 +38,7 @@ class LevelTrialTest {
     private long leader;
     private Runnable migration = () -> {}; // the leader's
     private long logTime;
+    private long commandTime;
 
     private final class TimedDatabase extends SumDatabase implements TimedStateMachine {
 
@@ -45,6 +46,7 @@ class LevelTrialTest {
 
         @Override
         public byte[] apply(Command command) {
+            commandTime = command.time();
             deadline = command.time() + 8000;
             return super.apply(command);
         }
@@ -130,6 +132,7 @@ class LevelTrialTest {
         migration = () -> {
             cluster.server(leader).agents.block("apply");
             cluster.advance(Duration.ofSeconds(4));
+            assertThat(cluster.propose(leader, "1")).isNotDone();
             cluster.server(leader).agents.unblock("apply");
         };
         CompletableFuture<Levels> activation = activate();
@@ -138,8 +141,7 @@ class LevelTrialTest {
         endTrial();
 
         assertThat(activation).isCompleted();
-        assertThat(cluster.propose(leader, "1")).isCompleted();
-        assertThat(logTime - before).isBetween(3500L, 4500L);
+        assertThat(commandTime - before).isBetween(3500L, 4500L);
         cluster.advance(Duration.ofSeconds(9));
         assertThat(logTime - before).isGreaterThanOrEqualTo(11_500);
     }

@@ -54,8 +54,8 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
     private long busyNanos; // when the last commands were appended
     private long awaitedIndex; // the index of the last time entry that was appended for a deadline
     private long retryNanos;
-    private boolean sawMigration; // at heldNanos
-    private long heldNanos;
+    private boolean sawMigration;
+    private long sawMigrationNanos;
     private boolean scheduled;
     private long dueNanos;
 
@@ -116,23 +116,23 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
             sawMigration = false;
             term = core.currentTerm();
         }
-        return term == core.currentTerm() && !isHeld();
+        leaveOutMigration();
+        return term == core.currentTerm();
     }
 
-    /** Whether time entries must wait for a change of level. Also leaves the time of a running migration out of the count. */
-    private boolean isHeld() {
+    private void leaveOutMigration() {
         if (sawMigration) {
-            countedUntilNanos += clock.nanoTime() - heldNanos;
+            countedUntilNanos += clock.nanoTime() - sawMigrationNanos;
         }
         sawMigration = migrating.getAsBoolean();
-        if (!sawMigration && !pacer.isPaused()) {
-            return false;
+        if (sawMigration) {
+            sawMigrationNanos = clock.nanoTime();
         }
-        heldNanos = clock.nanoTime();
-        // Even a quiescent leader looks again, to notice the end.
-        scheduled = true;
-        dueNanos = heldNanos + core.heartbeatIntervalNanos();
-        return true;
+    }
+
+    /** During a change of level, only commands cause time entries. */
+    private boolean isHeld() {
+        return sawMigration || pacer.isPaused();
     }
 
     /** Appends a time entry if log time is out of date, just before the core is given a batch of commands. */
@@ -157,10 +157,10 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
         if (!scheduled) {
             return;
         }
-        if (clock.nanoTime() - dueNanos < 0 || !counts()) {
+        long nowNanos = clock.nanoTime();
+        if (nowNanos - dueNanos < 0 || isHeld()) {
             return;
         }
-        long nowNanos = clock.nanoTime();
         if (append(nowNanos, cycle)) {
             awaitedIndex = core.lastIndex();
         } else {
@@ -177,6 +177,11 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
     private void schedule() {
         scheduled = false;
         if (!counts()) {
+            return;
+        }
+        if (isHeld()) { // even a quiescent leader looks again, to notice the end
+            scheduled = true;
+            dueNanos = clock.nanoTime() + core.heartbeatIntervalNanos();
             return;
         }
         LogTime.Deadline deadline = time.deadline();
