@@ -368,6 +368,12 @@ final class LivenessPhase {
             return;
         }
         awaitDisks(supervisor.startable());
+        if (!run.plan().config().preVote() && !run.plan().config().checkQuorum()) {
+            // With both off, a removed server can depose the leader whatever the load (section 4.2.3).
+            run.servers().stream()
+                    .filter(server -> server.isUp() && !run.tracker().mayBelong(server.id()))
+                    .forEach(supervisor::stopIndefinitely);
+        }
         requireConvergence(() -> membersOf(supervisor.startable()), "the cluster");
         run.clients().forEach(SimulatedClient::stop);
         new LoadedCluster(run).leader().ifPresent(run.overload()::checkService);
