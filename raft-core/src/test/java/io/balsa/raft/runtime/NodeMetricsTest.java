@@ -119,8 +119,8 @@ class NodeMetricsTest {
         assertThat(counters).contains("raft_committed_entries_total").allMatch(name -> name.endsWith("_total"));
         assertThat(gauges)
                 .contains("raft_commit_seconds")
-                .allMatch(name ->
-                        name.matches("raft_[a-z_]+(_seconds|_bytes|_entries|_ratio|_per_second|_reads|_apply|_index)"));
+                .allMatch(name -> name.equals("raft_first_differing_index") // a position has no unit
+                        || name.matches("raft_[a-z_]+(_seconds|_bytes|_entries|_ratio|_per_second|_reads|_apply)"));
     }
 
     @Test
