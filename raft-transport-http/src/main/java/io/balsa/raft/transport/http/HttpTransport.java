@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * HttpTransport transport = HttpTransport.builder().listen("10.0.0.1:7001").build();
  * }</pre>
  *
- * <p>Frames travel to each peer in one stream, the body of a long-lived request. Snapshots use a second stream, opened
+ * <p>Entries travel to each peer in a stream, the body of a long-lived request. Heartbeats and votes use a second
+ * stream, so that a full link does not delay them. Snapshots use a third, opened
  * on demand. The transport reconnects indefinitely when a stream ends or stays unacknowledged for the
  * {@linkplain Builder#silenceTimeout silence timeout}. It never retransmits: frames in flight on a broken connection
  * are lost, and Raft retries.
@@ -155,7 +156,7 @@ public final class HttpTransport implements Transport {
      * The handler of a {@linkplain Builder#mounted mounted} transport; register it at {@link #PATH}. It rejects all
      * requests before the node starts and after it closes.
      *
-     * <p>The application configures the server. Its executor needs up to five threads per peer, two of which stay busy
+     * <p>The application configures the server. Its executor needs up to five threads per peer, three of which stay busy
      * while the peer is connected. With {@link Builder#tls}, use an {@code HttpsServer} with
      * {@link #httpsConfigurator}.
      */

@@ -48,7 +48,7 @@ class HelloTest {
         "raft-cluster, other, 409, 'this server belongs to cluster ''test'', not ''other'''",
         "raft-to, 2, 409, 'this server is n1, not n2'",
         "raft-from, 1, 409, 'this server itself is n1; node ids must be unique'",
-        "raft-protocol, 2-3, 426, 'this server supports protocol versions 1-1, not 2-3'",
+        "raft-protocol, 3-4, 426, 'this server supports protocol versions 1-2, not 3-4'",
         "raft-session, abc, 409, 'this session has no active stream'",
         "raft-cluster, 'a b', 400, 'the header ''raft-cluster'' is malformed'",
         "raft-from, 0, 400, 'the header ''raft-from'' is malformed'",
@@ -180,13 +180,13 @@ class HelloTest {
     @DisplayName("is refused with a reason if the nodes share no protocol version")
     void needsACommonVersion() {
         try (CapturedLog log = CapturedLog.ofWarnings();
-                Server newer = Server.start(2, settings -> settings.protocols(2, 3))) {
+                Server newer = Server.start(2, settings -> settings.protocols(3, 4))) {
             newer.setPeers(server.member());
 
             await().until(() -> newer.recorder.unreachable().size() >= 2);
 
             assertThat(log.containing(
-                            "the peer rejected this node: this server supports protocol versions 1-1, not 2-3"))
+                            "the peer rejected this node: this server supports protocol versions 1-2, not 3-4"))
                     .hasSize(1);
         }
     }

@@ -3,9 +3,11 @@ package io.balsa.raft.transport.http.inbound;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.transport.http.wire.Hello;
 import io.balsa.raft.transport.http.wire.KeepAlive;
+import io.balsa.raft.transport.http.wire.StreamKind;
 import io.balsa.raft.transport.http.wire.StreamListener;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
@@ -52,6 +54,15 @@ public final class InboundStreams {
     /** Whether this peer has an open stream, active or not. */
     public synchronized boolean isOpenFrom(NodeId peer) {
         return any(stream -> stream.peer().equals(peer));
+    }
+
+    Optional<InboundStream> find(NodeId peer, StreamKind kind) {
+        return Optional.ofNullable(current.get(keyOf(peer, kind)));
+    }
+
+    /** Whether bytes arrived within half a silence timeout, in which even an idle stream gets five keep-alives. */
+    boolean moves(InboundStream stream) {
+        return System.nanoTime() - stream.lastActivityNanos() <= silenceNanos / 2;
     }
 
     /** Whether the stream of this session is open and active. */
@@ -115,6 +126,10 @@ public final class InboundStreams {
     }
 
     private static String keyOf(InboundStream stream) {
-        return stream.peer() + " " + stream.hello().kind().label();
+        return keyOf(stream.peer(), stream.hello().kind());
+    }
+
+    private static String keyOf(NodeId peer, StreamKind kind) {
+        return peer + " " + kind.label();
     }
 }

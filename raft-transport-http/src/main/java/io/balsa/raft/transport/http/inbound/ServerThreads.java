@@ -22,8 +22,8 @@ public final class ServerThreads extends ThreadPoolExecutor {
     /** Threads for requests that have not been admitted yet. */
     private static final int SPARE_THREADS = 256;
 
-    /** Two streams, their two replacements while the old ones end, and a hello. */
-    private static final int THREADS_PER_PEER = 5;
+    /** Three streams, their replacements while the old ones end, and a hello. */
+    private static final int THREADS_PER_PEER = 7;
 
     private static final int IDLE_SECONDS = 30;
 

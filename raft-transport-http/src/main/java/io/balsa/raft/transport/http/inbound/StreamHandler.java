@@ -4,8 +4,10 @@ import com.sun.net.httpserver.HttpExchange;
 import io.balsa.raft.transport.Transport.Receiver;
 import io.balsa.raft.transport.http.wire.FrameException;
 import io.balsa.raft.transport.http.wire.Hello;
+import io.balsa.raft.transport.http.wire.StreamKind;
 import io.balsa.raft.transport.http.wire.StreamListener;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.Optional;
 
 /**
@@ -61,7 +63,11 @@ public final class StreamHandler {
             throw new IOException("the transport is closed");
         }
         try {
-            stream.read(exchange.getRequestBody(), maxFrameBytes, listener, receiver);
+            InputStream body = exchange.getRequestBody();
+            if (hello.kind() == StreamKind.CONTROL) {
+                body = new ControlGate(body, streams, stream.peer());
+            }
+            stream.read(body, maxFrameBytes, listener, receiver);
         } catch (FrameException e) {
             refusals.onRefused(
                     "the " + hello.kind().label() + " stream of " + stream.peer(), String.valueOf(e.getMessage()));

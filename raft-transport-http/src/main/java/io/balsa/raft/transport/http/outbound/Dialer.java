@@ -199,6 +199,11 @@ public final class Dialer {
         return tls.flatMap(layer -> layer.refusalReason(session, self.cluster(), peer));
     }
 
+    /** Whether the protocol version that the peer has chosen has a control stream. */
+    static boolean offersControlStream(HttpResponse<Void> response) {
+        return !response.headers().firstValue(Hello.PROTOCOL).orElse("1").equals("1");
+    }
+
     /** Whether a probe's response confirms that the peer receives the stream. */
     static boolean isActive(HttpResponse<Void> response) {
         return response.statusCode() == Hello.ACCEPTED;

@@ -8,6 +8,7 @@ import io.balsa.raft.transport.Transport.Receiver;
 import io.balsa.raft.transport.http.support.HttpTransportOptions;
 import io.balsa.raft.transport.http.support.LogDeduplicator;
 import io.balsa.raft.transport.http.wire.Address;
+import io.balsa.raft.transport.http.wire.FrameType;
 import io.balsa.raft.transport.http.wire.KeepAlive;
 import io.balsa.raft.transport.http.wire.StreamKind;
 import java.nio.ByteBuffer;
@@ -57,7 +58,7 @@ public record LinkServices(
 
     FrameQueue newQueue(StreamKind kind) {
         Map<Lane, Integer> lanes = new EnumMap<>(options.limits().queueBytes());
-        lanes.keySet().removeIf(lane -> StreamKind.of(lane) != kind);
+        lanes.keySet().removeIf(lane -> !FrameType.of(lane).isAllowedOn(kind));
         return new FrameQueue(lanes);
     }
 

@@ -28,8 +28,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutboundLink {
 
+    /** Ties the control stream to the main stream. Called on the timer thread. */
+    interface Pairing {
+        void onMainAccepted(Address target, boolean offersControlStream);
+
+        void onMainFailed();
+
+        void onControlFailed(String reason);
+    }
+
     private enum Phase {
-        /** The bulk stream is not needed yet; the first frame starts a dial. */
+        /** Frames are queued. The bulk stream dials for the first frame, and the control stream after the main stream's hello. */
         IDLE,
         /** A dial is in progress, and frames are queued. */
         DIALLING,
@@ -79,6 +88,7 @@ public final class OutboundLink {
     private final ScheduledExecutorService timer;
     private final PeerLossDetector lossDetector;
     private final LinkCounters counters;
+    private final Pairing pairing;
     private final FrameQueue queue;
     private final Backoff backoff;
     private final AtomicBoolean dialRequested = new AtomicBoolean();
@@ -97,7 +107,13 @@ public final class OutboundLink {
     private boolean usesOldCertificate; // the stream uses a certificate that has since been replaced
     private @Nullable ScheduledFuture<?> redial;
 
-    OutboundLink(NodeId peer, Address address, StreamKind kind, LinkServices services, LinkCounters counters) {
+    OutboundLink(
+            NodeId peer,
+            Address address,
+            StreamKind kind,
+            LinkServices services,
+            LinkCounters counters,
+            Pairing pairing) {
         this.peer = peer;
         this.address = address;
         this.kind = kind;
@@ -105,6 +121,7 @@ public final class OutboundLink {
         this.timer = services.timer();
         this.lossDetector = new PeerLossDetector(peer, services);
         this.counters = counters;
+        this.pairing = pairing;
         this.queue = services.newQueue(kind);
         this.backoff = services.newBackoff();
         this.phase = kind == StreamKind.MAIN ? Phase.DIALLING : Phase.IDLE;
@@ -123,8 +140,17 @@ public final class OutboundLink {
             counters.onDroppedNoLink();
         } else if (!queue.offer(frame)) {
             counters.onDroppedQueueFull();
-        } else if (current == Phase.IDLE && dialRequested.compareAndSet(false, true)) {
+        } else if (current == Phase.IDLE && kind == StreamKind.BULK && dialRequested.compareAndSet(false, true)) {
             timer.execute(this::dialIfIdle);
+        }
+    }
+
+    /** Passes the queued frames to another stream, in order. */
+    void moveQueuedTo(OutboundLink other) {
+        synchronized (queue) {
+            for (Frame frame = queue.poll(); frame != null; frame = queue.poll()) {
+                other.send(frame);
+            }
         }
     }
 
@@ -278,13 +304,23 @@ public final class OutboundLink {
         lastActivityNanos = System.nanoTime();
     }
 
+    /** Treats the current connection as failed. */
+    void fail(String reason) {
+        if (attempt != null) {
+            onFailed(attempt, reason);
+        }
+    }
+
+    /** Drops the connection and the queued frames, and waits for the next {@link #dial(Address)}. */
+    void suspend() {
+        drop();
+        phase = Phase.IDLE;
+    }
+
     /** Ends the link permanently. May also be called by another thread once the timer has stopped. */
     void end() {
         phase = Phase.ENDED;
-        Attempt current = attempt;
-        if (current != null) {
-            drop(current);
-        }
+        drop();
         if (redial != null) {
             redial.cancel(false);
         }
@@ -298,10 +334,14 @@ public final class OutboundLink {
     }
 
     private void dial() {
+        dial(services.addressOf(peer).orElse(address));
+    }
+
+    void dial(Address target) {
         if (phase == Phase.ENDED) {
             return;
         }
-        Attempt started = new Attempt(services.addressOf(peer).orElse(address));
+        Attempt started = new Attempt(target);
         address = started.target;
         attempt = started;
         phase = Phase.DIALLING;
@@ -327,6 +367,9 @@ public final class OutboundLink {
             return;
         }
         openStream(current);
+        if (kind == StreamKind.MAIN) {
+            pairing.onMainAccepted(current.target, Dialer.offersControlStream(response));
+        }
     }
 
     private void openStream(Attempt current) {
@@ -424,7 +467,7 @@ public final class OutboundLink {
 
     private void onAcknowledged() {
         backoff.reset();
-        if (services.logged().hasChanged(logSubject(), "")) {
+        if (kind != StreamKind.CONTROL && services.logged().hasChanged(logSubject(), "")) {
             LOG.info("{}: connected to {} at {} ({} stream)", services.self().node(), peer, address, kind.label());
         }
     }
@@ -433,12 +476,19 @@ public final class OutboundLink {
         if (attempt != current || phase == Phase.ENDED) {
             return;
         }
+        if (kind == StreamKind.CONTROL) {
+            pairing.onControlFailed(reason);
+            return;
+        }
         if (phase != Phase.OPEN || !acknowledged) {
             services.addresses().failed(peer, current.target.toString());
         }
-        drop(current);
+        drop();
         phase = Phase.BACKING_OFF;
         problem = Optional.of(reason);
+        if (kind == StreamKind.MAIN) {
+            pairing.onMainFailed();
+        }
         warn("cannot send to", reason);
         redialLater();
         lossDetector.onOutboundLost(lastKnownAddress());
@@ -479,10 +529,13 @@ public final class OutboundLink {
         }
     }
 
-    private void drop(Attempt current) {
+    private void drop() {
+        Attempt current = attempt;
         attempt = null;
         openPublisher = null;
-        current.cancel();
+        if (current != null) {
+            current.cancel();
+        }
         counters.onDroppedLinkLost(queue.clear());
     }
 

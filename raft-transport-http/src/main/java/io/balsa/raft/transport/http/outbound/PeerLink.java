@@ -9,25 +9,53 @@ import io.balsa.raft.transport.http.wire.KeepAlive;
 import io.balsa.raft.transport.http.wire.StreamKind;
 import java.util.function.Consumer;
 
-/** The main and bulk streams to one peer, and their counters. {@link OutboundLink} gives the threading rules. */
-final class PeerLink {
+/**
+ * The streams to one peer, and their counters. The main and control streams open and fail together, so that they are one link to
+ * the node. {@link OutboundLink} gives the threading rules.
+ */
+final class PeerLink implements OutboundLink.Pairing {
 
     private final NodeId peer;
     private final int maxFrameBytes;
     private final LinkCounters counters = new LinkCounters();
     private final OutboundLink main;
+    private final OutboundLink control;
     private final OutboundLink bulk;
+    private volatile boolean mainCarriesControl; // the peer has no control stream
     private long framesAtLastCheck = -1; // used only by the timer thread
 
     PeerLink(NodeId peer, Address address, LinkServices services) {
         this.peer = peer;
         this.maxFrameBytes = services.options().limits().frameBytes();
-        this.main = new OutboundLink(peer, address, StreamKind.MAIN, services, counters);
-        this.bulk = new OutboundLink(peer, address, StreamKind.BULK, services, counters);
+        this.main = new OutboundLink(peer, address, StreamKind.MAIN, services, counters, this);
+        this.control = new OutboundLink(peer, address, StreamKind.CONTROL, services, counters, this);
+        this.bulk = new OutboundLink(peer, address, StreamKind.BULK, services, counters, this);
+    }
+
+    @Override
+    public void onMainAccepted(Address target, boolean offersControlStream) {
+        if (offersControlStream) {
+            control.dial(target);
+        } else {
+            mainCarriesControl = true;
+            flush();
+        }
+    }
+
+    @Override
+    public void onMainFailed() {
+        mainCarriesControl = false;
+        control.suspend();
+    }
+
+    @Override
+    public void onControlFailed(String reason) {
+        main.fail(reason);
     }
 
     void forEachStream(Consumer<OutboundLink> action) {
         action.accept(main);
+        action.accept(control);
         action.accept(bulk);
     }
 
@@ -40,14 +68,26 @@ final class PeerLink {
     }
 
     long queuedBytes(Lane lane) {
-        return streamOf(lane).queuedBytes(lane);
+        return switch (StreamKind.of(lane)) {
+            case MAIN -> main.queuedBytes(lane);
+            case CONTROL -> control.queuedBytes(lane) + main.queuedBytes(lane);
+            case BULK -> bulk.queuedBytes(lane);
+        };
     }
 
     private OutboundLink streamOf(Lane lane) {
-        return StreamKind.of(lane) == StreamKind.BULK ? bulk : main;
+        return switch (StreamKind.of(lane)) {
+            case MAIN -> main;
+            case CONTROL -> main.state() == LinkStatus.State.DISCONNECTED ? main : control; // main then drops the frame
+            case BULK -> bulk;
+        };
     }
 
     void flush() {
+        if (mainCarriesControl) {
+            control.moveQueuedTo(main);
+        }
+        control.flush();
         main.flush();
         bulk.flush();
     }
@@ -69,6 +109,7 @@ final class PeerLink {
             if (main.acknowledge(ack.session()) && ack.echoNanos() != 0) {
                 counters.onRoundTrip(System.nanoTime() - ack.echoNanos() - ack.heldNanos());
             }
+            control.acknowledge(ack.session());
             bulk.acknowledge(ack.session());
         }
     }
@@ -78,15 +119,16 @@ final class PeerLink {
     }
 
     LinkStatus status() {
+        LinkStatus.State state = main.state();
         return new LinkStatus(
                 peer,
                 main.address().toString(),
-                main.state(),
+                state == LinkStatus.State.CONNECTED && !mainCarriesControl ? control.state() : state,
                 counters.connections(),
                 counters.sent(),
                 counters.received(),
                 counters.dropped(),
-                main.queuedBytes() + bulk.queuedBytes(),
+                main.queuedBytes() + control.queuedBytes() + bulk.queuedBytes(),
                 counters.roundTrip(),
                 main.problem());
     }

@@ -46,6 +46,11 @@ public enum FrameType {
 
     /** Whether a stream of this kind may carry frames of this type. */
     public boolean isAllowedOn(StreamKind kind) {
-        return this == KEEP_ALIVE || (this == BULK) == (kind == StreamKind.BULK);
+        return switch (this) {
+            case URGENT -> kind != StreamKind.BULK;
+            case ENTRIES -> kind == StreamKind.MAIN;
+            case BULK -> kind == StreamKind.BULK;
+            case KEEP_ALIVE -> true;
+        };
     }
 }

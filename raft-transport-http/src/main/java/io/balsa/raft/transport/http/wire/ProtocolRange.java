@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 /** An inclusive range of protocol versions from 1 upwards, written as {@code 1-3}. */
 public record ProtocolRange(int lowest, int highest) {
 
-    public static final ProtocolRange SUPPORTED = new ProtocolRange(1, 1);
+    /** Version 2 adds the {@linkplain StreamKind#CONTROL control stream}. */
+    public static final ProtocolRange SUPPORTED = new ProtocolRange(1, 2);
 
     private static final Pattern SYNTAX = Pattern.compile("([0-9]{1,5})-([0-9]{1,5})");
 

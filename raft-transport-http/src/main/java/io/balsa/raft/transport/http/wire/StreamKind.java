@@ -4,15 +4,21 @@ import io.balsa.raft.transport.Lane;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The two streams from one node to another. Each has its own connection, session and queue. */
+/** The streams from one node to another. Each has its own connection, session and queue. */
 public enum StreamKind {
-    /** Votes, heartbeats, entries and their acknowledgements: always open. */
+    /** Entries and their acknowledgements: always open. In protocol version 1 it also carries the control stream's lanes. */
     MAIN,
+    /** Heartbeats and votes, which must not wait behind a socket buffer full of entries (ADR 130). */
+    CONTROL,
     /** Snapshots: opened by the first frame. */
     BULK;
 
     public static StreamKind of(Lane lane) {
-        return lane == Lane.BULK ? BULK : MAIN;
+        return switch (lane) {
+            case HEARTBEAT, URGENT -> CONTROL;
+            case ENTRIES -> MAIN;
+            case BULK -> BULK;
+        };
     }
 
     /** The value of the {@code raft-stream} header. */
