@@ -319,6 +319,19 @@ class OverloadTest {
     }
 
     @Test
+    void aNewLeaderThatCannotCommitIsNotReady() {
+        start(SteppedNode.config());
+        run(500, 0);
+        cluster.loses = message -> message instanceof AppendEntries;
+
+        var unused = cluster.node(leader).transferLeadership(follower());
+        run(6000, 0);
+
+        assertThat(cluster.node(follower()).status().isLeader()).isTrue();
+        assertNotReadyUntilTheLinkHeals();
+    }
+
+    @Test
     void aFollowerWithAStalledDiskIsNotReady() {
         start(SteppedNode.config());
         cluster.server(follower()).agents.block("log");

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.consensus;
 
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
+import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.PeerProgress;
 import io.balsa.raft.core.RaftCore;
@@ -35,6 +36,9 @@ public final class LagMonitor implements Duty {
     private final IndexAges unapplied = new IndexAges();
     private final IndexAges unreplicated = new IndexAges();
     private long lastRead;
+    private long electedNanos;
+    private boolean awaitedFirstCommit;
+    private volatile boolean cannotCommit;
 
     /** @param thresholdNanos the lag that health reports */
     public LagMonitor(
@@ -88,6 +92,13 @@ public final class LagMonitor implements Duty {
         }
         unreplicated.update(core.commitIndex(), replicatedIndex, cycle.nowNanos());
 
+        // A leader answers no read before it has committed an entry of its term.
+        boolean awaitsFirstCommit =
+                core.role() == RaftRole.LEADER && core.termAt(core.commitIndex()) != core.currentTerm();
+        electedNanos = awaitedFirstCommit ? electedNanos : cycle.nowNanos();
+        awaitedFirstCommit = awaitsFirstCommit;
+        cannotCommit = awaitsFirstCommit && cycle.nowNanos() - electedNanos >= thresholdNanos;
+
         // A node that is not ready gets no reads, so it must find out by itself when they work again.
         if (catchUp.readsTimeOut() && !requests.isReading(lastRead)) {
             lastRead = requests.read(List.of());
@@ -121,6 +132,10 @@ public final class LagMonitor implements Duty {
                     + (entries > 0
                             ? entries + " committed entries are not applied yet"
                             : "its log lacks committed entries; check its disk and its link to the leader"));
+        }
+        if (cannotCommit) {
+            return Optional.of(
+                    "this leader has committed nothing since its election; check its followers' disks and links");
         }
         return catchUp.readsTimeOut()
                 ? Optional.of("the leader does not confirm this server's reads; check the link to the leader")
