@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs loads on all subjects in interleaved rounds, so that machine noise affects them alike. Loads that need the same
@@ -24,16 +25,15 @@ final class ClusterBenchmark {
     private final RoundOptions times;
     private final ProcessOptions processes;
     private final Rounds rounds;
-    private final List<String> compared;
     private final PeerFailures failures = new PeerFailures();
     private final Map<String, Object> facts = new LinkedHashMap<>();
 
-    ClusterBenchmark(List<Contender> contenders, Operation operation, RoundOptions times, ProcessOptions processes) {
+    ClusterBenchmark(List<Contender> contenders, RoundOptions times, ProcessOptions processes) {
         this.contenders = contenders;
         this.times = times;
         this.processes = processes;
-        compared = ClusterUsage.compared(operation);
-        rounds = new Rounds(compared, times.maxTries(), processes.calibrator());
+        rounds = new Rounds(
+                compared(Stream.of(Operation.COMMIT, Operation.READ)), times.maxTries(), processes.calibrator());
     }
 
     /** Measures all subjects under each load, and reports what it has, even after a failure. Returns the exit code. */
@@ -64,11 +64,23 @@ final class ClusterBenchmark {
         } finally {
             if (!rounds.measurements().isEmpty()) {
                 List<String> labels = contenders.stream().map(Contender::label).toList();
-                new Report(labels, baseline(labels), compared, rounds.measurements())
+                new Report(
+                                labels,
+                                baseline(labels),
+                                compared(orders.stream().map(LoadOrder::operation)),
+                                rounds.measurements())
                         .publish(processes.json(), failures.addedTo(facts));
             }
         }
         return failures.exitCode();
+    }
+
+    private static List<String> compared(Stream<Operation> operations) {
+        return operations
+                .map(ClusterUsage::compared)
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
     }
 
     private List<ProcessGroup> open(Workplace workplace, Set<NodeOption> nodeOptions, String work)

@@ -29,7 +29,9 @@ public final class ClusterCommand implements Callable<Integer> {
             paramLabel = "KIND[:N]",
             converter = LoadChoice.Converter.class,
             description = "How commands are proposed: async (one application thread), blocking (N threads), virtual"
-                    + " (N virtual threads), callbacks or open (N per second). N defaults to each --concurrency.")
+                    + " (N virtual threads) or callbacks; N defaults to each --concurrency. At N per second: open"
+                    + " (evenly spaced), poisson (independent), leader-reads or follower-reads (independent and"
+                    + " linearizable).")
     private List<LoadChoice> loads = List.of(new LoadChoice(LoadKind.ASYNC, Optional.empty()));
 
     @Option(
@@ -66,7 +68,7 @@ public final class ClusterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        return new ClusterBenchmark(builds.contenders(subjects), Operation.COMMIT, rounds, processes)
+        return new ClusterBenchmark(builds.contenders(subjects), rounds, processes)
                 .run(orders(payloadBytes), orders(prewarmBytes.stream().toList()));
     }
 

@@ -69,7 +69,7 @@ public final class ColdStartCommand implements Callable<Integer> {
         }
         subjects.forEach(processes::check);
         List<Contender> contenders = builds.contenders(subjects);
-        LoadOrder order = LoadOrder.commits(LoadKind.ASYNC, concurrency, payloadBytes);
+        LoadOrder order = LoadOrder.of(LoadKind.ASYNC, concurrency, payloadBytes);
         Rounds rounds = new Rounds(RateCurve.COMPARED, maxTries, processes.calibrator());
         for (int round = 1; round <= roundCount; round++) {
             for (Contender contender : contenders) {

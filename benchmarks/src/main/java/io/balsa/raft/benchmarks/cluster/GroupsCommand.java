@@ -274,7 +274,7 @@ public final class GroupsCommand implements Callable<Integer> {
     }
 
     private LoadOrder order(int count) {
-        return LoadOrder.commits(load, Math.max(concurrency, count), payloadBytes);
+        return LoadOrder.of(load, Math.max(concurrency, count), payloadBytes);
     }
 
     private Setting setting(int count) {

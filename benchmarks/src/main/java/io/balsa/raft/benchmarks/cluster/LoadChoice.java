@@ -17,19 +17,12 @@ record LoadChoice(LoadKind kind, Optional<Integer> size) {
         @Override
         public LoadChoice convert(String text) {
             String[] parts = text.split(":", 2);
-            LoadKind kind = Stream.of(LoadKind.values())
-                    .filter(known -> known.name().equalsIgnoreCase(parts[0]))
-                    .findFirst()
-                    .orElseThrow(() -> new TypeConversionException(
-                            "'" + parts[0] + "' is not one of " + List.of(LoadKind.values())));
-            if (!kind.isSupported()) {
-                throw new TypeConversionException("'" + kind + "' needs JDK 21 or later");
-            }
+            LoadKind kind = kindOf(parts[0]);
             if (parts.length == 2) {
                 return new LoadChoice(kind, Optional.of(new Numbers.Positive().convert(parts[1])));
             }
-            if (kind == LoadKind.OPEN) {
-                throw new TypeConversionException("'open' needs a rate, as in open:10000");
+            if (kind.isOpenLoop()) {
+                throw new TypeConversionException("'" + kind + "' needs a rate, as in " + kind + ":10000");
             }
             return new LoadChoice(kind, Optional.empty());
         }
@@ -40,17 +33,29 @@ record LoadChoice(LoadKind kind, Optional<Integer> size) {
 
         @Override
         public LoadKind convert(String text) {
-            if (text.contains(":") || text.equalsIgnoreCase(LoadKind.OPEN.name())) {
+            if (text.contains(":") || kindOf(text).isOpenLoop()) {
                 throw new TypeConversionException("expected async, blocking, virtual or callbacks");
             }
-            return new Converter().convert(text).kind();
+            return kindOf(text);
         }
+    }
+
+    private static LoadKind kindOf(String name) {
+        LoadKind kind = Stream.of(LoadKind.values())
+                .filter(known -> known.toString().equalsIgnoreCase(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        new TypeConversionException("'" + name + "' is not one of " + List.of(LoadKind.values())));
+        if (!kind.isSupported()) {
+            throw new TypeConversionException("'" + kind + "' needs JDK 21 or later");
+        }
+        return kind;
     }
 
     /** One order for its own size, or else one for each concurrency. */
     List<LoadOrder> orders(List<Integer> concurrency, int payloadBytes) {
         return size.map(List::of).orElse(concurrency).stream()
-                .map(each -> LoadOrder.commits(kind, each, payloadBytes))
+                .map(each -> LoadOrder.of(kind, each, payloadBytes))
                 .toList();
     }
 

@@ -10,16 +10,23 @@ import java.util.Set;
  *
  * @param setting the workload's parameters in the report
  * @param operation the operation that is timed
- * @param words the command to send to the leader's process
+ * @param words the command to send to the loaded process
  * @param nodeOptions the options that every process needs for this workload
  */
 record LoadOrder(Setting setting, Operation operation, String words, Set<NodeOption> nodeOptions) {
 
-    static LoadOrder commits(LoadKind kind, int size, int payloadBytes) {
+    static LoadOrder of(LoadKind kind, int size, int payloadBytes) {
         Setting setting = Setting.of("payloadBytes", payloadBytes)
                 .and("load", kind.toString())
-                .and(kind == LoadKind.OPEN ? "rate" : "concurrency", size);
+                .and(kind.isOpenLoop() ? "rate" : "concurrency", size);
         return new LoadOrder(
-                setting, Operation.COMMIT, "load " + size + " " + payloadBytes + " " + kind.name(), Set.of());
+                setting,
+                kind.isRead() ? Operation.READ : Operation.COMMIT,
+                "load " + size + " " + payloadBytes + " " + kind.name(),
+                Set.of());
+    }
+
+    boolean runsAtFollower() {
+        return LoadKind.FOLLOWER_READS.toString().equals(setting.values().get("load"));
     }
 }

@@ -36,8 +36,8 @@ public final class OpenLoopCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         List<LoadOrder> orders = new ArrayList<>();
         for (int rate : rates) {
-            orders.add(LoadOrder.commits(LoadKind.OPEN, rate, payloadBytes));
+            orders.add(LoadOrder.of(LoadKind.OPEN, rate, payloadBytes));
         }
-        return new ClusterBenchmark(Contender.of(subjects), Operation.COMMIT, rounds, processes).run(orders);
+        return new ClusterBenchmark(Contender.of(subjects), rounds, processes).run(orders);
     }
 }

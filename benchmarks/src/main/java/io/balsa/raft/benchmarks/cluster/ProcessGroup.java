@@ -148,7 +148,14 @@ final class ProcessGroup implements AutoCloseable {
      */
     Map<String, Double> measure(LoadOrder order, double warmupSeconds, double seconds)
             throws IOException, InterruptedException {
-        return measure(List.of(awaitLeader()), order, warmupSeconds, seconds);
+        return measure(List.of(awaitLoaded(order)), order, warmupSeconds, seconds);
+    }
+
+    /** The process that runs this load. The followers of null replication take no requests. */
+    private ChildProcess awaitLoaded(LoadOrder order) throws IOException, InterruptedException {
+        return order.runsAtFollower() && (subject.isBalsa() || subject.isOtherLibrary())
+                ? awaitFollower()
+                : awaitLeader();
     }
 
     /** Measures, then waits for the group's background work, so that another subject can follow. */
@@ -188,8 +195,12 @@ final class ProcessGroup implements AutoCloseable {
         }
         Map<String, Double> values = new ClusterUsage(counters.get(0), counters.subList(1, all.size()))
                 .valuesWith(result, order.operation());
-        List<Long> pids = all.stream().map(ChildProcess::pid).toList();
+        List<Long> pids = new ArrayList<>(all.stream().map(ChildProcess::pid).toList());
         values.put(Rounds.JIT_PERCENT, 100 * compilerSeconds / used.cpuSecondsOf(pids));
+        Network.current().map(Network::linkPid).ifPresent(link -> {
+            values.put("cores used by the link", used.cpuSecondsOf(List.of(link)) / result.seconds());
+            pids.add(link); // it works for the measured subject
+        });
         values.put(Machine.CORES_OF_IDLE_SUBJECTS, used.coresOfIdleSubjects(pids));
         values.putAll(used.readings());
         if (subject.isOtherLibrary()) {
@@ -222,7 +233,7 @@ final class ProcessGroup implements AutoCloseable {
 
     /** Measures the leader's memory under this load, and the sum of all processes' peak resident memory, in MiB. */
     Map<String, Double> measureMemory(LoadOrder order, double warmupSeconds) throws IOException, InterruptedException {
-        ChildProcess leader = awaitLeader();
+        ChildProcess leader = awaitLoaded(order);
         leader.ask(order.words());
         Seconds.sleep(warmupSeconds);
         double peak = 0;
@@ -293,11 +304,7 @@ final class ProcessGroup implements AutoCloseable {
 
     /** Pauses a follower with SIGSTOP. Its peers are not notified, and continue without it. */
     void stallFollower() throws IOException, InterruptedException {
-        ChildProcess leader = awaitLeader();
-        ChildProcess follower = processes.values().stream()
-                .filter(process -> process != leader)
-                .findFirst()
-                .orElseThrow();
+        ChildProcess follower = awaitFollower();
         int id = idOf(follower);
         follower.signal("STOP");
         processes.remove(id);
@@ -338,6 +345,15 @@ final class ProcessGroup implements AutoCloseable {
             }
             return Optional.empty();
         });
+    }
+
+    /** Waits for a leader, and returns another process. */
+    ChildProcess awaitFollower() throws IOException, InterruptedException {
+        ChildProcess leader = awaitLeader();
+        return processes.values().stream()
+                .filter(process -> process != leader)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Ends all processes; what they have written stays. */

@@ -75,6 +75,7 @@ final class ProcessOptions {
         facts.put("command", spec.name());
         facts.put("machine", group.facts());
         facts.put("work", work);
+        Network.current().ifPresent(network -> facts.put("network", network.profile()));
         facts.put("sync delay", syncDelay.toNanos() / 1000 + " us");
         facts.put("flags", jvm.isBlank() ? "none" : jvm);
         facts.forEach((name, fact) -> System.out.println(name + ": " + fact));

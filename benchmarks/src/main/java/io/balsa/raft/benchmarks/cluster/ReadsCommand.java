@@ -45,7 +45,6 @@ public final class ReadsCommand implements Callable<Integer> {
                 orders.add(new LoadOrder(setting, Operation.READ, "reads " + reads + " " + policy, nodeOptions));
             }
         }
-        return new ClusterBenchmark(List.of(Contender.of(Subject.BALSA)), Operation.READ, rounds, processes)
-                .run(orders);
+        return new ClusterBenchmark(List.of(Contender.of(Subject.BALSA)), rounds, processes).run(orders);
     }
 }

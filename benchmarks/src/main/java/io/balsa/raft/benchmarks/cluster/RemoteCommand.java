@@ -95,7 +95,7 @@ public final class RemoteCommand implements Callable<Integer> {
         ProcessGroup cluster = target.cluster();
         List<WarmUp.Load> loads = new ArrayList<>();
         for (int outstanding : concurrency) {
-            LoadOrder order = LoadOrder.commits(load, outstanding, payloadBytes);
+            LoadOrder order = LoadOrder.of(load, outstanding, payloadBytes);
             loads.add(seconds -> cluster.measure(List.of(target.client()), order, 0, seconds));
             loads.add(seconds -> cluster.measure(order, 0, seconds));
         }
@@ -112,7 +112,7 @@ public final class RemoteCommand implements Callable<Integer> {
     private void takeTurns(Rounds rounds, int round, Target target, int outstanding)
             throws IOException, InterruptedException {
         Setting setting = setting(outstanding);
-        LoadOrder order = LoadOrder.commits(load, outstanding, payloadBytes);
+        LoadOrder order = LoadOrder.of(load, outstanding, payloadBytes);
         ProcessGroup cluster = target.cluster();
         double warmup = times.warmupSeconds();
         double seconds = times.seconds();

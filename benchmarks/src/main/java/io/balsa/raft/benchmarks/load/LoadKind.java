@@ -18,15 +18,33 @@ public enum LoadKind {
     /** Each completion callback issues the next request. */
     CALLBACKS,
     /** One application thread issues requests at a fixed rate. */
-    OPEN;
+    OPEN,
+    /** One application thread issues requests that arrive independently of each other. */
+    POISSON,
+    /** Like {@link #POISSON}, with linearizable reads at the leader. */
+    LEADER_READS,
+    /** Like {@link #POISSON}, with linearizable reads at a follower. */
+    FOLLOWER_READS;
+
+    /** Whether requests arrive at a rate, without waiting for earlier ones. */
+    public boolean isOpenLoop() {
+        return this == OPEN || this == POISSON || isRead();
+    }
+
+    public boolean isRead() {
+        return this == LEADER_READS || this == FOLLOWER_READS;
+    }
 
     /**
      * A load that does not run yet.
      *
-     * @param size requests outstanding, or per second for {@link #OPEN}
+     * @param size requests outstanding, or per second in an open loop
      */
     public Load create(int size, Supplier<CompletableFuture<?>> operation) {
-        return this == OPEN ? new OpenLoop(size, operation) : create(Collections.nCopies(size, operation));
+        if (!isOpenLoop()) {
+            return create(Collections.nCopies(size, operation));
+        }
+        return this == OPEN ? new OpenLoop(size, operation) : OpenLoop.poisson(size, operation);
     }
 
     /** A closed-loop load that does not run yet, with a request outstanding for each operation. */
@@ -36,7 +54,8 @@ public enum LoadKind {
             case BLOCKING -> ThreadLoop.blocking(operations, Thread::new);
             case VIRTUAL -> ThreadLoop.blocking(operations, virtualThreads());
             case CALLBACKS -> new ClosedLoop(operations);
-            case OPEN -> throw new IllegalArgumentException("an open loop needs a rate");
+            case OPEN, POISSON, LEADER_READS, FOLLOWER_READS ->
+                throw new IllegalArgumentException("an open loop needs a rate");
         };
     }
 

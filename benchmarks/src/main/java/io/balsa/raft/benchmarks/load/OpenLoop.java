@@ -1,10 +1,13 @@
 package io.balsa.raft.benchmarks.load;
 
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,40 +17,67 @@ public final class OpenLoop implements Load {
     private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    /** Below the 4,096 requests at which Ratis refuses more. */
+    private static final int MAX_POISSON_OUTSTANDING = 4000;
+
     private final Supplier<CompletableFuture<?>> operation;
-    private final double nanosBetween;
+    private final DoubleSupplier nanosBetween;
+    private final long maxOutstanding;
     private final Latencies latencies = new Latencies();
     private final AtomicLong answered = new AtomicLong();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final Thread generator = new Thread(this::generate, "open-loop");
     private volatile boolean stopped;
     private volatile long asked;
-    private volatile long beganNanos;
+    private volatile long nextDueNanos;
 
     /** Creates a load that starts the operation {@code perSecond} times a second. */
     public OpenLoop(int perSecond, Supplier<CompletableFuture<?>> operation) {
+        this(() -> 1e9 / perSecond, Long.MAX_VALUE, operation);
+    }
+
+    private OpenLoop(DoubleSupplier nanosBetween, long maxOutstanding, Supplier<CompletableFuture<?>> operation) {
+        this.nanosBetween = nanosBetween;
+        this.maxOutstanding = maxOutstanding;
         this.operation = operation;
-        nanosBetween = 1e9 / perSecond;
+    }
+
+    /**
+     * Creates a load of independent arrivals, on the same schedule every time. It skips arrivals while too many requests are
+     * outstanding, so that an overloaded subject shows a lower rate and a long queue instead of failing.
+     */
+    static OpenLoop poisson(int perSecond, Supplier<CompletableFuture<?>> operation) {
+        return new OpenLoop(poissonGapNanos(perSecond), MAX_POISSON_OUTSTANDING, operation);
+    }
+
+    static DoubleSupplier poissonGapNanos(int perSecond) {
+        SplittableRandom random = new SplittableRandom(perSecond);
+        return () -> -Math.log(1 - random.nextDouble()) * 1e9 / perSecond;
     }
 
     @Override
     public void start() {
-        beganNanos = System.nanoTime();
+        nextDueNanos = System.nanoTime();
         generator.setDaemon(true);
         generator.start();
     }
 
     private void generate() {
-
+        long beganNanos = nextDueNanos;
+        double offsetNanos = 0;
         long count = 0;
         while (!stopped) {
-            long due = beganNanos + (long) (count * nanosBetween);
+            long due = nextDueNanos;
             long early = due - System.nanoTime();
             if (early > 0) {
                 LockSupport.parkNanos(this, early);
             } else {
-                ask(due);
-                asked = ++count;
+                if (count - answered.get() < maxOutstanding) {
+                    ask(due);
+                    asked = ++count;
+                }
+                offsetNanos += nanosBetween.getAsDouble();
+                nextDueNanos = beganNanos + (long) offsetNanos;
             }
         }
     }
@@ -72,13 +102,19 @@ public final class OpenLoop implements Load {
     /** Extends the window until the requests due by now have completed, so that a stall at its end is counted. */
     @Override
     public LoadResult end() {
-        awaitCompleted((long) ((System.nanoTime() - beganNanos) / nanosBetween));
+        long now = System.nanoTime();
+        await(() -> stopped || nextDueNanos - now > 0);
+        awaitCompleted(asked);
         return latencies.end();
     }
 
     private void awaitCompleted(long requests) {
+        await(() -> answered.get() >= requests);
+    }
+
+    private void await(BooleanSupplier condition) {
         long begin = System.nanoTime();
-        while (answered.get() < (stopped ? asked : requests) && System.nanoTime() - begin < DRAIN_NANOS) {
+        while (!condition.getAsBoolean() && System.nanoTime() - begin < DRAIN_NANOS) {
             LockSupport.parkNanos(this, LOOK_AGAIN_NANOS);
         }
     }

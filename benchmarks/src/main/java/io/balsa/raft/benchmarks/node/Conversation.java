@@ -114,7 +114,10 @@ public final class Conversation {
         }
         byte[] command = command(Integer.parseInt(words[2]));
         LoadKind kind = words[0].equals("commits") ? LoadKind.CALLBACKS : LoadKind.valueOf(words[3]);
-        return kind == LoadKind.OPEN
+        if (kind.isRead()) {
+            return kind.create(number, () -> server.read(ReadPolicy.LINEARIZABLE));
+        }
+        return kind.isOpenLoop()
                 ? kind.create(number, () -> server.propose(command.clone()))
                 : kind.create(server.clients(number, command));
     }

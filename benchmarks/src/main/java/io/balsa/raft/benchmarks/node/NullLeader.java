@@ -1,5 +1,6 @@
 package io.balsa.raft.benchmarks.node;
 
+import io.balsa.raft.ReadPolicy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -21,7 +22,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * The null replication leader: writes each batch to the followers' sockets and its own file, then syncs. Commands
- * complete once a majority, counting the leader, has synced them. There are no indexes, terms or checksums.
+ * complete once a majority, counting the leader, has synced them. There are no indexes, terms or checksums, and no
+ * batch waits for the acknowledgement of an earlier one.
  */
 final class NullLeader implements Server {
 
@@ -114,6 +116,12 @@ final class NullLeader implements Server {
             LockSupport.unpark(thread);
         }
         return future;
+    }
+
+    /** Null replication has no state to read, so the baseline of a read is its smallest write. */
+    @Override
+    public CompletableFuture<?> read(ReadPolicy policy) {
+        return propose(new byte[1]);
     }
 
     private void lead() throws IOException {

@@ -270,7 +270,9 @@ public final class Rounds {
             StringBuilder line =
                     new StringBuilder(String.format(Locale.ROOT, "round %d  %-12s  %s", round, subject, setting));
             for (String name : shown) {
-                line.append(String.format(Locale.ROOT, "  %s %.2f", name, measured.value(name)));
+                if (measured.values().containsKey(name)) {
+                    line.append(String.format(Locale.ROOT, "  %s %.2f", name, measured.value(name)));
+                }
             }
             if (Double.isFinite(measured.value(JIT_PERCENT))) {
                 line.append(String.format(Locale.ROOT, "  %s %.1f", JIT_PERCENT, measured.value(JIT_PERCENT)));
