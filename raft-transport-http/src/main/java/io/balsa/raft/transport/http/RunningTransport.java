@@ -241,6 +241,7 @@ final class RunningTransport {
                 streams.restartSilenceTimer();
             }
             links.tick();
+            streams.wakeHeldStreams();
             streams.endSilentSince(now - options.inboundSilenceTimeout().toNanos());
             serverThreads.endRequestsNotAdmittedSince(
                     now - options.requestTimeout().toNanos());

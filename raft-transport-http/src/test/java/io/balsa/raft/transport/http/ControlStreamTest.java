@@ -43,14 +43,14 @@ class ControlStreamTest {
             NarrowLink link = linkTo(two.transport);
             one.setPeers(Member.of(2, link.address()));
             await().until(() -> one.link().connected());
-            link.width = NarrowLink.Width.THIN;
+            link.block();
 
             one.send(two.id, Frames.sized(Lane.ENTRIES, 1, 4 << 20));
             await().until(() -> one.link().queuedBytes() == 0);
             one.send(two.id, Frames.numbered(Lane.HEARTBEAT, 2));
             one.send(two.id, Frames.numbered(Lane.URGENT, 3));
             await().until(() -> two.hasReceived(3));
-            link.width = NarrowLink.Width.OPEN;
+            link.open();
 
             await().untilAsserted(() -> assertThat(two.recorder.numbers()).containsExactly(2, 3, 1));
         }
@@ -91,7 +91,7 @@ class ControlStreamTest {
         RaftNode leader = nodes.leader();
         long term = leader.status().term();
 
-        links.forEach(link -> link.width = NarrowLink.Width.BLOCKED);
+        links.forEach(NarrowLink::block);
         CompletableFuture<?> blocked = leader.propose(new byte[100_000]);
 
         await().atMost(TIMEOUT)

@@ -6,21 +6,16 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A TCP proxy that can slow down or block the connections that carry large frames, and lets the others pass. */
+/** A TCP proxy that can block the connections that carry large frames, like a path that drops full-sized packets. */
 final class NarrowLink implements AutoCloseable {
-    enum Width {
-        OPEN,
-        THIN,
-        /** Like a path that drops full-sized packets. */
-        BLOCKED
-    }
 
     private static final int PIECE_BYTES = 4096;
 
-    volatile Width width = Width.OPEN;
+    private volatile CountDownLatch opened = new CountDownLatch(0);
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -32,6 +27,14 @@ final class NarrowLink implements AutoCloseable {
 
     String address() {
         return "127.0.0.1:" + listener.getLocalPort();
+    }
+
+    void block() {
+        opened = new CountDownLatch(1);
+    }
+
+    void open() {
+        opened.countDown();
     }
 
     private void accept(int targetPort) {
@@ -55,10 +58,8 @@ final class NarrowLink implements AutoCloseable {
             for (int count = from.getInputStream().read(piece);
                     count > 0;
                     count = from.getInputStream().read(piece)) {
-                if (count == PIECE_BYTES && width != Width.OPEN) {
-                    do {
-                        Thread.sleep(50);
-                    } while (width == Width.BLOCKED);
+                if (count == PIECE_BYTES) {
+                    opened.await();
                 }
                 to.getOutputStream().write(piece, 0, count);
             }

@@ -1,11 +1,9 @@
 package io.balsa.raft.transport.http.inbound;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.transport.http.wire.StreamKind;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * whose entries are blocked (ADR 130). Used only by the stream's reader thread.
  */
 final class ControlGate extends FilterInputStream {
-    private static final long POLL_MILLIS = 2;
 
     private final InboundStreams streams;
     private final NodeId peer;
@@ -30,21 +27,9 @@ final class ControlGate extends FilterInputStream {
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
         int count = super.read(bytes, offset, length);
-        try {
-            while (count > 0 && !mainMoves()) {
-                Thread.sleep(POLL_MILLIS);
-            }
-        } catch (InterruptedException e) {
-            throw new InterruptedIOException("the stream was ended by this server");
+        if (count > 0 && (main == null || !streams.moves(main))) {
+            main = streams.awaitMovingMain(peer);
         }
         return count;
-    }
-
-    private boolean mainMoves() {
-        if (main == null || !streams.moves(main)) {
-            main = streams.find(peer, StreamKind.MAIN).orElse(main);
-            return main != null && streams.moves(main);
-        }
-        return true;
     }
 }

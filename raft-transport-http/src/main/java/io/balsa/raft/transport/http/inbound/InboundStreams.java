@@ -5,9 +5,9 @@ import io.balsa.raft.transport.http.wire.Hello;
 import io.balsa.raft.transport.http.wire.KeepAlive;
 import io.balsa.raft.transport.http.wire.StreamKind;
 import io.balsa.raft.transport.http.wire.StreamListener;
+import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
@@ -33,6 +33,7 @@ public final class InboundStreams {
         if (closed) { // checked after the put: either this thread sees the flag, or close() sees the stream
             remove(stream);
         }
+        wakeHeldStreams();
         return !closed;
     }
 
@@ -56,8 +57,24 @@ public final class InboundStreams {
         return any(stream -> stream.peer().equals(peer));
     }
 
-    Optional<InboundStream> find(NodeId peer, StreamKind kind) {
-        return Optional.ofNullable(current.get(keyOf(peer, kind)));
+    /** Waits until the peer has a main stream that {@link #moves}, and returns that stream. */
+    synchronized InboundStream awaitMovingMain(NodeId peer) throws InterruptedIOException {
+        while (true) {
+            InboundStream main = current.get(keyOf(peer, StreamKind.MAIN));
+            if (main != null && moves(main)) {
+                return main;
+            }
+            try {
+                wait();
+            } catch (InterruptedException e) {
+                throw new InterruptedIOException("the stream was ended by this server");
+            }
+        }
+    }
+
+    /** Lets held control streams check their main streams again. The timer calls this, so that reading a stream takes no lock. */
+    public synchronized void wakeHeldStreams() {
+        notifyAll();
     }
 
     /** Whether bytes arrived within half a silence timeout, in which even an idle stream gets five keep-alives. */
