@@ -147,6 +147,52 @@ class WaitingForAnswersTest {
         assertThat(appends()).containsExactly("append 2..2", "append 3..3");
     }
 
+    /** Commits this many commands in turn, each a round trip after its write, and leaves one more in flight. */
+    private void commitWithRoundTrip(int commands, Duration roundTrip) {
+        for (int i = 0; i < commands; i++) {
+            node.pause(roundTrip);
+            node.acknowledge();
+            var unused = node.propose("command");
+            write(WRITE);
+        }
+        node.trace.clear();
+    }
+
+    @Test
+    @DisplayName("does not wait for distant followers, but keeps a sixth of the commit time from the previous batch")
+    void distantFollowers() {
+        commitWithRoundTrip(8, Duration.ofMillis(6));
+
+        List<CompletableFuture<Applied>> asked = List.of(ask("b"), ask("c"), ask("d"));
+        node.advance(Duration.ofNanos(1_499_999));
+        assertThat(appends()).containsExactly("append 11..11");
+        node.advance(Duration.ofNanos(1));
+
+        assertThat(appends()).containsExactly("append 11..11", "append 12..13");
+        assertThat(asked).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    @DisplayName("still waits after a few slow commits")
+    void slowCommits() {
+        commitWithRoundTrip(7, Duration.ofMillis(5));
+
+        var unused = ask("b");
+
+        assertThat(appends()).isEmpty();
+    }
+
+    @Test
+    @DisplayName("waits again once the followers are nearby")
+    void nearbyAgain() {
+        commitWithRoundTrip(8, Duration.ofMillis(5));
+        commitWithRoundTrip(8, Duration.ofMillis(1));
+
+        var unused = ask("b");
+
+        assertThat(appends()).isEmpty();
+    }
+
     @Test
     @DisplayName("waits at most 20 ms, even after a disk stall")
     void notForAStalledDisk() {

@@ -53,6 +53,7 @@ public final class ConsensusAgent extends AbstractAgent {
     private final ProposalInbox proposals = new ProposalInbox();
     private final ProposalBatcher batching;
     private final Pacer pacer;
+    private final CommitTimes times;
     private final CallbackRequests callbacks;
 
     private boolean steady; // the last upkeep left nothing in progress
@@ -91,7 +92,8 @@ public final class ConsensusAgent extends AbstractAgent {
         this.gate = gate;
         this.upkeep = upkeep;
         callbacks = requests.callbacks();
-        batching = new ProposalBatcher(batchConfig, callbacks);
+        times = pacer.times();
+        batching = new ProposalBatcher(batchConfig, callbacks, times);
         callbacks.whenDue(this::afterCallbacks);
     }
 
@@ -265,7 +267,7 @@ public final class ConsensusAgent extends AbstractAgent {
         steppedSync = number;
         dispatcher.step(new Input.Persisted(number));
         if (leads) {
-            batching.persisted(number, lastSyncNanos);
+            times.onPersisted(number, lastSyncNanos);
         }
         return 1;
     }
@@ -345,7 +347,7 @@ public final class ConsensusAgent extends AbstractAgent {
     private @Nullable Ready takeReady(long nowNanos) {
         Ready ready = dispatcher.takeReady();
         if (ready != null && ready.role() == RaftRole.LEADER && ready.mustSync()) {
-            batching.onWrite(ready.number(), nowNanos);
+            times.onWrite(ready.number(), nowNanos);
         }
         return ready;
     }
@@ -361,7 +363,7 @@ public final class ConsensusAgent extends AbstractAgent {
 
     private int append(List<Proposal> arrived, long nowNanos) {
         batching.onCommitIndex(core.commitIndex(), nowNanos);
-        pacer.onCommitIndex(nowNanos);
+        times.onCommitIndex(core.commitIndex(), nowNanos);
         boolean idle = arrived.isEmpty() && batching.isEmpty();
         if (idle && pacer.isSteady()) {
             return 0;

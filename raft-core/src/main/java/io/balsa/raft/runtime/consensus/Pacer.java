@@ -29,11 +29,10 @@ public final class Pacer implements Duty, ProposalFilter {
     private final Requests requests;
     private final ProposalQueue queue;
     private final Runnable wake;
+    private final CommitTimes times = new CommitTimes();
 
     private long nowNanos;
-    private long commitNanos; // how long the last timed entry took to commit
-    private long timedIndex; // 0 if no entry is being timed
-    private long timedSinceNanos;
+
     private int overtaking;
     private long overtakingIndex;
     private boolean draining;
@@ -58,13 +57,8 @@ public final class Pacer implements Duty, ProposalFilter {
         this.wake = wake;
     }
 
-    /** Times commits. Called in every cycle of a leader. */
-    void onCommitIndex(long nanos) {
-        if (timedIndex != 0 && core.commitIndex() >= timedIndex) {
-            commitNanos =
-                    Math.min(nanos - timedSinceNanos, config.electionTimeout().toNanos());
-            timedIndex = 0;
-        }
+    CommitTimes times() {
+        return times;
     }
 
     /** While paused, every proposal waits, so that the state stays as it is. */
@@ -81,9 +75,8 @@ public final class Pacer implements Duty, ProposalFilter {
         nowNanos = nanos;
         boolean allFit = queue.isEmpty() && (arrived.isEmpty() || arrived.size() <= space() || failsEverything());
         List<Proposal> admitted = allFit ? arrived : throughQueue(arrived);
-        if (timedIndex == 0 && !admitted.isEmpty() && core.hasSpaceForCommands()) {
-            timedIndex = core.lastIndex() + 1;
-            timedSinceNanos = nowNanos;
+        if (!admitted.isEmpty() && core.hasSpaceForCommands()) {
+            times.onAppend(core.lastIndex() + 1, nowNanos);
         }
         return admitted;
     }
@@ -151,6 +144,8 @@ public final class Pacer implements Duty, ProposalFilter {
     }
 
     private long space() {
+        long commitNanos =
+                Math.min(times.commitNanos(), config.electionTimeout().toNanos());
         return paused ? 0 : pace.window(commitNanos, nowNanos) - (core.lastIndex() - pace.appliedIndex());
     }
 

@@ -9,26 +9,34 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds a leader's proposals back, to form larger batches. A full batch is released at once. Any other batch is
- * released when its delay has passed, the previous batch has completed, and that batch's callers have had time to
- * {@linkplain Refill propose again}. Without that wait the callers would split into two groups, each waiting for the
- * other's write. Runs on the consensus thread.
+ * Holds a leader's proposals back, to form larger batches (ADR 34). A full batch is released at once, and any other not before
+ * its delay has passed. Runs on the consensus thread.
+ *
+ * <p>With nearby followers, a batch also waits until the previous batch has completed, and that batch's callers have had time to
+ * {@linkplain Refill propose again}. Otherwise the callers would split into two groups, each waiting for the other's write. With
+ * distant followers, that wait would cost more than a write, so batches only keep a short distance from each other.
  */
 final class ProposalBatcher {
 
     /**
      * The usual commit time, as a multiple of the duration of a local write. A batch waits no longer for the previous
-     * batch, even if distant followers make commits slower.
+     * batch.
      */
     private static final int MAX_WRITES = 2;
 
     /** Caps the estimated duration of a write, because a stalled write does not predict the next write. */
     private static final long MAX_WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /** With distant followers, about this many batches are in flight. More would cost CPU time and fill the send window. */
+    private static final int BATCHES_PER_COMMIT = 6;
+
+    private static final long MAX_SPACING_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
     /** An inbox, so that another thread can fail the held proposals if the agent hangs. */
     private final Inbox<List<Proposal>> waiting = new Inbox<>();
 
     private final CallbackRequests callbacks;
+    private final CommitTimes times;
     private volatile BatchConfig config;
     private final Refill refill = new Refill();
     private int refillTarget;
@@ -37,13 +45,12 @@ final class ProposalBatcher {
     private long bytes;
     private long sinceNanos; // arrival of the oldest proposal
     private long awaitedIndex; // the index whose completion the batch awaits; 0 if none
-    private long writeNanos; // duration of the last timed write
-    private long timedWrite; // the number of the Ready whose write is being timed; 0 if none
-    private long timedSinceNanos;
+    private long releasedNanos; // when the previous batch became due
 
-    ProposalBatcher(BatchConfig config, CallbackRequests callbacks) {
+    ProposalBatcher(BatchConfig config, CallbackRequests callbacks, CommitTimes times) {
         this.config = config;
         this.callbacks = callbacks;
+        this.times = times;
     }
 
     /**
@@ -52,22 +59,6 @@ final class ProposalBatcher {
      */
     void set(BatchConfig next) {
         config = next;
-    }
-
-    /** The Ready with this number is being written. */
-    void onWrite(long number, long nowNanos) {
-        if (timedWrite == 0) {
-            timedWrite = number;
-            timedSinceNanos = nowNanos;
-        }
-    }
-
-    /** Readies up to this number are durable. */
-    void persisted(long number, long nowNanos) {
-        if (timedWrite > 0 && timedWrite <= number) {
-            timedWrite = 0;
-            writeNanos = Math.min(nowNanos - timedSinceNanos, MAX_WRITE_NANOS);
-        }
     }
 
     /** Adds the arrivals and returns the batch if it is due; otherwise an empty list. */
@@ -85,9 +76,11 @@ final class ProposalBatcher {
         for (int i = 0; i < arrived.size(); i++) {
             bytes += arrived.get(i).command().length;
         }
-        refillTarget = refill.target(nowNanos);
-        awaitCompletion(isEnough() ? 0 : lastIndex);
+        boolean distant = times.followersAreDistant();
+        refillTarget = distant ? 0 : refill.target(nowNanos);
+        awaitCompletion(distant || isEnough() ? 0 : lastIndex);
         if (nowNanos - dueNanos() >= 0) {
+            releasedNanos = nowNanos;
             return all(arrived);
         }
         keep(arrived);
@@ -116,7 +109,11 @@ final class ProposalBatcher {
     }
 
     void onCommitIndex(long index, long nowNanos) {
-        refill.onCommitIndex(index, nowNanos, MAX_WRITES * writeNanos);
+        refill.onCommitIndex(index, nowNanos, maxWaitNanos());
+    }
+
+    private long maxWaitNanos() {
+        return MAX_WRITES * Math.min(times.writeNanos(), MAX_WRITE_NANOS);
     }
 
     private void keep(List<Proposal> arrived) {
@@ -168,11 +165,14 @@ final class ProposalBatcher {
         if (isEnough()) {
             return sinceNanos;
         }
-        long forAnswers = awaitedIndex > 0 ? MAX_WRITES * writeNanos : 0;
-        if (commands < refillTarget) {
-            forAnswers = Math.max(forAnswers, refill.deadlineNanos() - sinceNanos);
+        long waitNanos = awaitedIndex > 0 ? maxWaitNanos() : 0;
+        if (times.followersAreDistant()) {
+            long spacingNanos = Math.min(times.commitNanos() / BATCHES_PER_COMMIT, MAX_SPACING_NANOS);
+            waitNanos = spacingNanos - Math.max(0, sinceNanos - releasedNanos);
+        } else if (commands < refillTarget) {
+            waitNanos = Math.max(waitNanos, refill.deadlineNanos() - sinceNanos);
         }
-        return sinceNanos + Math.max(config.maxDelay().toNanos(), forAnswers);
+        return sinceNanos + Math.max(config.maxDelay().toNanos(), waitNanos);
     }
 
     /** Releases the held proposals, followed by the arrivals. */

@@ -17,7 +17,9 @@ class ProposalBatcherTest {
     @Test
     void aHoldSuspendsTheDeadlineOfTheWaitingBatch() {
         ProposalBatcher batcher = new ProposalBatcher(
-                new BatchConfig(100, 1024, Duration.ofMillis(1)), new CallbackRequests(new Inbox<>()));
+                new BatchConfig(100, 1024, Duration.ofMillis(1)),
+                new CallbackRequests(new Inbox<>()),
+                new CommitTimes());
         Proposal first = new Proposal(new byte[1]);
         Proposal second = new Proposal(new byte[2]);
         assertThat(batcher.due(List.of(first), 0, 1)).isEmpty();
