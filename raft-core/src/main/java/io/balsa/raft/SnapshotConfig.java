@@ -75,7 +75,7 @@ public final class SnapshotConfig {
     }
 
     /**
-     * How many bytes of a snapshot are sent in one message. Default 1 MiB, or less with a small
+     * The most bytes of a snapshot that are sent in one message. Default 1 MiB, or less with a small
      * {@link RaftConfig#memoryBudget}; range 1 KiB to 4 MiB.
      */
     public int chunkBytes() {

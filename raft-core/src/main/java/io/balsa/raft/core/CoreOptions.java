@@ -10,10 +10,12 @@ package io.balsa.raft.core;
  * @param catchUpNanos how long a new voter may take to catch up
  * @param trailingEntries how many entries covered by a snapshot to keep for lagging followers, until
  *     {@link Input.SnapshotTaken} sets another number
- * @param chunkBytes the size of a snapshot chunk
+ * @param chunkBytes the maximum size of a snapshot chunk
  * @param snapshotBytesPerSecond the snapshot transfer rate per follower; 0 for no limit
  * @param hosted whether the server shares a host with other groups. It then campaigns only when the host allows it, and
  *     caches no committed entries
+ * @param snapshotWindowBytes the limit on the chunks in flight to a follower, and on those that a follower queues; 0 for
+ *     one chunk at a time
  */
 public record CoreOptions(
         long leaseNanos,
@@ -23,9 +25,10 @@ public record CoreOptions(
         long trailingEntries,
         int chunkBytes,
         long snapshotBytesPerSecond,
-        boolean hosted) {
+        boolean hosted,
+        int snapshotWindowBytes) {
 
-    /** The options of a standalone server. */
+    /** The options of a standalone server that transfers one chunk at a time. */
     public CoreOptions(
             long leaseNanos,
             long maxSyncNanos,
@@ -42,7 +45,8 @@ public record CoreOptions(
                 trailingEntries,
                 chunkBytes,
                 snapshotBytesPerSecond,
-                false);
+                false,
+                0);
     }
 
     /** No leases, and no limit on sync time, silence or the snapshot transfer rate. */

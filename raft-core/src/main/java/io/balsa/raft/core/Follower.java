@@ -200,10 +200,18 @@ final class Follower extends Role {
                 core.currentTerm(), core.self(), request.from(), previous.index(), hint, log.isUnderRepair()));
     }
 
-    /** Reports lost entries without waiting for an AppendEntries, which an idle leader would never send. */
+    /**
+     * Reports lost entries without waiting for an AppendEntries, which an idle leader would never send. The report rejects nothing,
+     * because the heartbeat may have overtaken the entries that repair the loss.
+     */
     private void reportLostEntries(NodeId leader) {
         core.send(new AppendEntriesRejected(
-                core.currentTerm(), core.self(), leader, log.lastIndex() + 1, log.last(), /* lost= */ true));
+                core.currentTerm(),
+                core.self(),
+                leader,
+                AppendEntriesRejected.NO_REQUEST,
+                log.last(),
+                /* lost= */ true));
     }
 
     /**
@@ -255,8 +263,17 @@ final class Follower extends Role {
         if (snapshot.index() <= log.commitIndex()) {
             accept(request.from(), log.commitIndex());
         } else {
-            core.snapshots().store(request);
+            store(request);
         }
+    }
+
+    private void store(InstallSnapshot chunk) {
+        int windowBytes = core.settings().options().snapshotWindowBytes();
+        if (chunk.data().size() == 0 && windowBytes > 0) {
+            core.send(
+                    InstallSnapshotReply.announcingWindow(core.currentTerm(), core.self(), chunk.from(), windowBytes));
+        }
+        core.snapshots().store(chunk, windowBytes);
     }
 
     @Override

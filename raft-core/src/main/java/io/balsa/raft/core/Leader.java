@@ -319,6 +319,11 @@ final class Leader extends Role {
         }
     }
 
+    int pendingChunks(NodeId id) {
+        Progress follower = replicator.follower(id);
+        return follower == null ? 0 : replicator.feeder().pendingChunks(follower);
+    }
+
     /** Followers that are receiving a snapshot need the entries after it. */
     @Override
     long compactableTo(long index) {

@@ -29,6 +29,11 @@ final class Progress {
         SNAPSHOT
     }
 
+    private static final int NO_PROBE = -1;
+
+    /** The pause between inquiries doubles from the second to this one. */
+    private static final int MAX_COUNTED_INQUIRIES = 5;
+
     private final NodeId id;
     private final Inflight inflight = new Inflight();
     private final CatchUp catchUp;
@@ -37,7 +42,9 @@ final class Progress {
     private long nextIndex;
     private long sentCommitIndex; // the highest index that an AppendEntries has allowed the follower to commit
     private long awaitedCommitIndex;
-    private boolean awaitsProbe; // a probe is in flight
+    private int probeEntries = NO_PROBE; // the number of entries in the probe that is in flight
+    private boolean inquired; // an inquiry has followed that probe
+    private byte inquiries; // since the follower's last progress
     private boolean awaitsLoad; // old entries are being read
     private boolean loadFailed; // the read failed; retry after the next heartbeat
     private long lastHeardNanos;
@@ -100,7 +107,7 @@ final class Progress {
     /** Whether only heartbeats may be sent for now. */
     boolean isPaused(SendWindow window) {
         return switch (mode) {
-            case PROBE -> awaitsProbe || awaitsLoad;
+            case PROBE -> probeEntries != NO_PROBE || awaitsLoad;
             case REPLICATE -> inflight.isFull(window) || nextIndex > lastIndexWithin(window) || awaitsLoad;
             case SNAPSHOT -> true;
         };
@@ -244,7 +251,7 @@ final class Progress {
     /** Records a sent AppendEntries. If it has no entries, {@code lastIndex} is its prevLogIndex. */
     void onSent(long lastIndex, long bytes) {
         if (mode == Mode.PROBE) {
-            awaitsProbe = true;
+            probeEntries = (int) (lastIndex - (nextIndex - 1));
             return;
         }
         if (bytes > 0) {
@@ -268,11 +275,14 @@ final class Progress {
 
     /** Records that the follower's log is durable up to {@code index}. A stale reply changes nothing. */
     void onAccepted(long index) {
+        if (index > matchIndex) {
+            inquiries = 0;
+        }
         matchIndex = Math.max(matchIndex, index);
         inflight.freeUpTo(index);
         if (mode == Mode.PROBE) {
             mode = Mode.REPLICATE;
-            awaitsProbe = false;
+            probeEntries = NO_PROBE;
             nextIndex = matchIndex + 1;
         }
         nextIndex = Math.max(nextIndex, matchIndex + 1);
@@ -287,7 +297,8 @@ final class Progress {
     boolean onRejected(long rejectedIndex, long possibleMatch) {
         // One lost message causes many rejections in a pipeline. All but the first are stale.
         boolean stale = mode == Mode.REPLICATE ? rejectedIndex <= matchIndex : rejectedIndex != nextIndex - 1;
-        if (stale || mode == Mode.SNAPSHOT) {
+        boolean probeLost = mode == Mode.PROBE && inquired && rejectedIndex == lastSentIndex();
+        if ((stale && !probeLost) || mode == Mode.SNAPSHOT) {
             return false;
         }
         probeFrom(Math.max(matchIndex, Math.min(possibleMatch, rejectedIndex - 1)) + 1);
@@ -312,25 +323,32 @@ final class Progress {
 
     /** Falls back to probing, because recent messages may have been lost. */
     void becomeProbe() {
+        inquiries = 0;
         if (mode == Mode.REPLICATE) {
             probeFrom(matchIndex + 1);
         }
     }
 
+    /** Gives up the messages in flight, because the entries that follow them were compacted. */
+    void onCompactedPast() {
+        probeFrom(mode == Mode.PROBE ? nextIndex : matchIndex + 1);
+    }
+
     private void probeFrom(long index) {
         mode = Mode.PROBE;
         inflight.clear();
-        awaitsProbe = false;
+        probeEntries = NO_PROBE;
         awaitsLoad = false;
         loadFailed = false;
+        inquired = false;
         nextIndex = index;
     }
 
-    void becomeSnapshot(SnapshotInfo snapshot, long nowNanos) {
+    void becomeSnapshot(SnapshotInfo snapshot, long nowNanos, CoreSettings settings) {
         mode = Mode.SNAPSHOT;
-        transfer = new SnapshotTransfer(snapshot, nowNanos);
+        transfer = new SnapshotTransfer(snapshot, nowNanos, settings);
         inflight.clear();
-        awaitsProbe = false;
+        probeEntries = NO_PROBE;
         awaitsLoad = false;
     }
 
@@ -345,23 +363,35 @@ final class Progress {
         lastReplicationNanos = nowNanos;
     }
 
-    long lastReplicationNanos() {
-        return lastReplicationNanos;
+    /** Whether nothing was sent or acknowledged for a pause, which grows while inquiries bring no progress. */
+    boolean isReplicationIdle(long nowNanos, long firstPauseNanos, long maxPauseNanos) {
+        return nowNanos - lastReplicationNanos
+                >= Math.min(firstPauseNanos << Math.max(0, inquiries - 1), maxPauseNanos);
+    }
+
+    /** The index at which the messages in flight end. */
+    long lastSentIndex() {
+        return nextIndex - 1 + Math.max(0, probeEntries);
+    }
+
+    /** Records an inquiry: an empty AppendEntries that asks whether the messages in flight have arrived. */
+    void onInquirySent() {
+        inquired = true;
+        inquiries = (byte) Math.min(inquiries + 1, MAX_COUNTED_INQUIRIES);
     }
 
     /**
-     * Allows a lost probe or failed load to be retried. Called when the follower replies to heartbeats but replication
-     * has been idle for a while.
+     * Allows a failed load to be retried. Called when the follower replies to heartbeats but replication has been idle
+     * for a while.
      *
-     * @return whether pipelined entries are unacknowledged, and so may be lost too
+     * @return whether a probe or pipelined entries are unacknowledged, and so may be lost
      */
     boolean onReplicationIdle() {
-        awaitsProbe = false;
         if (loadFailed) {
             awaitsLoad = false;
             loadFailed = false;
         }
-        return mode == Mode.REPLICATE && nextIndex > matchIndex + 1;
+        return mode == Mode.REPLICATE ? nextIndex > matchIndex + 1 : probeEntries != NO_PROBE;
     }
 
     /** Whether the follower has installed the snapshot being sent. The log may have been compacted further since. */

@@ -254,6 +254,14 @@ public final class RaftCore implements Input.Handler {
         return role.followerProgress();
     }
 
+    /**
+     * How many snapshot chunks for this follower are being read or may be on the link. It is at least 1 during a transfer, and
+     * otherwise 0.
+     */
+    public int pendingChunks(NodeId follower) {
+        return role instanceof Leader leader ? leader.pendingChunks(follower) : 0;
+    }
+
     /** The highest index that is durable on this server. */
     public long durableIndex() {
         return log.durableIndex();

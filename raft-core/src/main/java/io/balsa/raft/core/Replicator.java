@@ -152,7 +152,7 @@ final class Replicator {
         long next = follower.nextIndex();
         if (next <= log.baseIndex()) {
             Optional<SnapshotInfo> snapshot = log.snapshot();
-            follower.becomeSnapshot(snapshot.orElseThrow(), core.nowNanos());
+            follower.becomeSnapshot(snapshot.orElseThrow(), core.nowNanos(), core.settings());
         } else if (next > log.lastIndex()) {
             send(follower, List.of());
         } else if (log.isCached(next)) {
@@ -178,7 +178,10 @@ final class Replicator {
     }
 
     private void send(Progress follower, List<EntryRun> runs) {
-        LogPosition previous = log.positionAt(follower.nextIndex() - 1);
+        send(follower, log.positionAt(follower.nextIndex() - 1), runs);
+    }
+
+    private void send(Progress follower, LogPosition previous, List<EntryRun> runs) {
         AppendEntries request =
                 new AppendEntries(core.currentTerm(), core.self(), follower.id(), previous, runs, log.commitIndex());
         core.send(request);
@@ -238,6 +241,9 @@ final class Replicator {
         Progress follower = recordContact(reply.from());
         if (follower != null
                 && !(reply.lost() && follower.onEntriesLost(reply.hint().index()))) {
+            if (reply.lost() && reply.rejectedIndex() == AppendEntriesRejected.NO_REQUEST) {
+                return; // the loss is known, and its repair may be in flight
+            }
             LogPosition possibleMatch =
                     log.lastPositionWithin(reply.hint().index(), reply.hint().term());
             follower.onRejected(reply.rejectedIndex(), possibleMatch.index());
@@ -247,7 +253,8 @@ final class Replicator {
     /**
      * "Followers may crash, run slowly, or network packets may be lost: the leader retries" (section 3.5). If entries
      * are in flight and replication has been idle for a heartbeat interval, the leader sends an empty AppendEntries
-     * after them. The follower rejects it if they were lost, which restarts replication.
+     * after them. The follower rejects it if they were lost, which restarts replication. The reply
+     * itself proves no loss, because heartbeats overtake entries.
      */
     void onHeartbeatReply(HeartbeatReply reply) {
         Progress follower = recordReply(reply.from(), reply.storeId(), reply.round());
@@ -257,12 +264,14 @@ final class Replicator {
         follower.confirm(
                 reply.round(), reply.leasePromiseNanos() >= core.settings().electionTimeoutNanos());
         follower.updateCatchUp(log.lastIndex(), core.nowNanos());
-        boolean idle = core.nowNanos() - follower.lastReplicationNanos() >= core.heartbeatIntervalNanos();
+        boolean idle = follower.isReplicationIdle(
+                core.nowNanos(), core.heartbeatIntervalNanos(), core.settings().electionTimeoutNanos());
         if (idle && follower.onReplicationIdle()) {
-            if (log.covers(follower.nextIndex() - 1)) {
-                send(follower, List.of());
+            if (log.covers(follower.lastSentIndex())) {
+                send(follower, log.positionAt(follower.lastSentIndex()), List.of());
+                follower.onInquirySent();
             } else {
-                follower.becomeProbe(); // the previous entry was compacted, so this leads to a snapshot
+                follower.onCompactedPast(); // this leads to a snapshot
             }
         }
     }
@@ -271,6 +280,10 @@ final class Replicator {
         Progress follower = followers.get(peer);
         if (follower != null) {
             follower.becomeProbe();
+            SnapshotTransfer transfer = follower.transfer();
+            if (transfer != null) {
+                transfer.onInterrupted(core.nowNanos());
+            }
         }
     }
 

@@ -20,19 +20,38 @@ final class SnapshotFeeder {
         this.log = core.log();
     }
 
-    /** Sends or loads the next chunk, if it is due. */
+    /** Sends an inquiry and loads the next chunk, if they are due. */
     void feed(Progress follower) {
         SnapshotTransfer transfer = follower.transfer();
-        if (transfer == null || !transfer.isDue(core.nowNanos())) {
+        if (transfer == null) {
             return;
         }
-        int length = transfer.nextLength(core.settings().options().chunkBytes());
-        if (length == 0) {
-            send(follower, transfer, SnapshotBytes.NONE);
-        } else {
-            transfer.awaitChunk();
-            core.outbox().load(new Load.Chunk(follower.id(), transfer.snapshot(), transfer.offset(), length));
+        if (transfer.isInquiryDue(core.nowNanos())) {
+            send(follower, transfer.snapshot(), transfer.received(), SnapshotBytes.NONE);
+            transfer.onInquirySent(core.nowNanos());
         }
+        if (isSilent(follower)) {
+            transfer.onInterrupted(core.nowNanos());
+        }
+        if (transfer.isChunkDue(core.nowNanos())) {
+            transfer.awaitChunk();
+            core.outbox()
+                    .load(new Load.Chunk(
+                            follower.id(), transfer.snapshot(), transfer.nextOffset(), transfer.nextLength()));
+        }
+    }
+
+    private boolean isSilent(Progress follower) {
+        return core.nowNanos() - follower.lastHeardNanos() >= core.settings().electionTimeoutNanos();
+    }
+
+    /** See {@link RaftCore#pendingChunks}. */
+    int pendingChunks(Progress follower) {
+        SnapshotTransfer transfer = follower.transfer();
+        if (transfer == null) {
+            return 0;
+        }
+        return isSilent(follower) ? 1 : Math.max(1, transfer.pendingChunks(core.nowNanos()));
     }
 
     void onChunkLoaded(Progress follower, Input.ChunkLoaded input) {
@@ -41,47 +60,45 @@ final class SnapshotFeeder {
         if (transfer == null || !transfer.awaitsChunk() || !transfer.snapshot().equals(load.snapshot())) {
             return;
         }
-        if (transfer.offset() != load.offset()) {
-            // A reply moved the offset during the load, because the reply was late or the follower lost its partial
-            // copy.
+        if (transfer.nextOffset() != load.offset()) {
+            // A reply moved the offset during the load: chunks were lost, or the follower skipped files that it has.
             transfer.discardChunk();
             return;
         }
         if (input.data().isPresent()) {
-            send(follower, transfer, input.data().get());
+            send(follower, load.snapshot(), load.offset(), input.data().get());
+            transfer.onChunkSent(input.data().get().size(), core.nowNanos());
             return;
         }
         // The snapshot was replaced by a newer one, or is unreadable for now.
         SnapshotInfo newest = log.snapshot().orElseThrow();
         if (newest.equals(transfer.snapshot())) {
-            transfer.chunkFailed(core.nowNanos() + core.settings().electionTimeoutNanos());
+            transfer.chunkFailed(core.nowNanos());
         } else {
-            follower.becomeSnapshot(newest, core.nowNanos());
+            follower.becomeSnapshot(newest, core.nowNanos(), core.settings());
         }
     }
 
-    private void send(Progress follower, SnapshotTransfer transfer, SnapshotBytes data) {
-        core.send(new InstallSnapshot(
-                core.currentTerm(), core.self(), follower.id(), transfer.snapshot(), transfer.offset(), data));
-        long rate = core.settings().options().snapshotBytesPerSecond();
-        long throttleNanos = rate == 0 ? 0 : (long) (data.size() * 1e9 / rate);
-        transfer.sent(core.nowNanos(), throttleNanos, core.settings().electionTimeoutNanos());
+    private void send(Progress follower, SnapshotInfo snapshot, long offset, SnapshotBytes data) {
+        core.send(new InstallSnapshot(core.currentTerm(), core.self(), follower.id(), snapshot, offset, data));
     }
 
     void onReply(Progress follower, InstallSnapshotReply reply) {
         SnapshotTransfer transfer = follower.transfer();
-        if (transfer != null && transfer.snapshot().last().equals(reply.snapshot())) {
+        if (transfer != null && reply.windowBytes() > 0) {
+            transfer.onWindowAnnounced(reply.windowBytes());
+        } else if (transfer != null && transfer.snapshot().last().equals(reply.snapshot())) {
             transfer.onReceived(reply.received(), core.nowNanos());
         }
     }
 
-    /** The earlier of {@code deadlineNanos} and the time at which the next chunk is due. */
+    /** The earlier of {@code deadlineNanos} and the time at which the next chunk or inquiry is due. */
     long earlierDeadline(Collection<Progress> followers, long deadlineNanos) {
         long earliest = deadlineNanos;
         for (Progress follower : followers) {
             SnapshotTransfer transfer = follower.transfer();
-            if (transfer != null && !transfer.awaitsChunk() && transfer.dueNanos() - earliest < 0) {
-                earliest = transfer.dueNanos();
+            if (transfer != null) {
+                earliest = transfer.earlierDeadline(earliest);
             }
         }
         return earliest;
@@ -94,12 +111,10 @@ final class SnapshotFeeder {
      */
     long compactableTo(Collection<Progress> followers, long index) {
         long to = index;
-        long timeout = core.settings().electionTimeoutNanos();
-        long maxStallNanos = MAX_STALL_TIMEOUTS * timeout;
+        long maxStallNanos = MAX_STALL_TIMEOUTS * core.settings().electionTimeoutNanos();
         for (Progress follower : followers) {
             SnapshotTransfer transfer = follower.transfer();
-            boolean silent = core.nowNanos() - follower.lastHeardNanos() >= timeout;
-            long urgentIndex = silent ? core.snapshots().urgentIndex() : 0;
+            long urgentIndex = isSilent(follower) ? core.snapshots().urgentIndex() : 0;
             if (transfer != null && core.nowNanos() - transfer.lastProgressNanos() < maxStallNanos) {
                 to = Math.min(to, Math.max(urgentIndex, transfer.snapshot().index()));
             } else if (follower.isCatchingUpAfterSnapshot(core.log().lastIndex(), core.nowNanos(), maxStallNanos)) {

@@ -3,23 +3,40 @@ package io.balsa.raft.core;
 import io.balsa.raft.storage.SnapshotInfo;
 
 /**
- * The state of a snapshot transfer to one follower (figure 5.3). One chunk is in flight at a time, which bounds memory.
- * An empty first chunk asks how much the follower already has, so that an interrupted transfer can resume, even if
- * another leader began it.
+ * The state of a snapshot transfer to one follower (figure 5.3). An empty chunk, an <em>inquiry</em>, asks how much the follower
+ * has. Each transfer begins with one, so that an interrupted transfer can resume, even if another leader began it.
+ *
+ * <p>A timeout cannot tell a slow link from a loss, so it only causes another inquiry. That travels behind the chunks. If its reply
+ * shows that they have not arrived, they are lost, and only then are they sent again.
  */
 final class SnapshotTransfer {
 
-    private final SnapshotInfo snapshot;
-    private long offset; // the bytes that the follower has
-    private boolean offsetKnown;
-    private boolean awaitsChunk; // the storage is reading the chunk
-    private long dueNanos; // when to send the next chunk, or resend the last
-    private long lastProgressNanos;
-    private long notBeforeNanos; // the rate limit allows no chunk before this time
+    /** How often the pause between inquiries doubles. */
+    private static final int MAX_DOUBLINGS = 3;
 
-    SnapshotTransfer(SnapshotInfo snapshot, long nowNanos) {
+    private static final int MAX_REMEMBERED_INQUIRIES = 4;
+
+    private final SnapshotInfo snapshot;
+    private final ChunkWindow window;
+    private final long timeoutNanos;
+    private final long bytesPerSecond;
+    private final PendingValues inquiries = new PendingValues(); // the unanswered ones, by the nextOffset of their time
+    private long received; // the bytes that the follower has
+    private long nextOffset;
+    private boolean offsetKnown;
+    private boolean awaitsChunk; // the storage is reading the next chunk
+    private boolean overdue; // an inquiry was sent since the last progress
+    private int doublings;
+    private long inquiryDueNanos;
+    private long lastProgressNanos;
+    private long notBeforeNanos; // the rate limit, or a failed read, allows no chunk before this time
+
+    SnapshotTransfer(SnapshotInfo snapshot, long nowNanos, CoreSettings settings) {
         this.snapshot = snapshot;
-        this.dueNanos = nowNanos;
+        this.window = new ChunkWindow(settings.options());
+        this.timeoutNanos = settings.electionTimeoutNanos();
+        this.bytesPerSecond = settings.options().snapshotBytesPerSecond();
+        this.inquiryDueNanos = nowNanos;
         this.notBeforeNanos = nowNanos;
         this.lastProgressNanos = nowNanos;
     }
@@ -28,27 +45,21 @@ final class SnapshotTransfer {
         return snapshot;
     }
 
-    /** The offset of the next chunk. */
-    long offset() {
-        return offset;
+    long received() {
+        return received;
     }
 
-    /** The length of the next chunk; 0 until the follower has reported its offset. */
-    int nextLength(int chunkBytes) {
-        return offsetKnown ? (int) Math.min(chunkBytes, snapshot.sizeBytes() - offset) : 0;
+    long nextOffset() {
+        return nextOffset;
     }
 
-    boolean isDue(long nowNanos) {
-        return !awaitsChunk && nowNanos - dueNanos >= 0;
+    int nextLength() {
+        return (int) Math.min(window.nextChunkBytes(), snapshot.sizeBytes() - nextOffset);
     }
 
-    boolean awaitsChunk() {
-        return awaitsChunk;
-    }
-
-    /** When the next chunk is due, unless one is being read. */
-    long dueNanos() {
-        return dueNanos;
+    /** The chunks that are due, being read or unacknowledged. */
+    int pendingChunks(long nowNanos) {
+        return window.chunks() + (awaitsChunk || isChunkDue(nowNanos) ? 1 : 0);
     }
 
     /** When the follower last made progress. */
@@ -56,14 +67,34 @@ final class SnapshotTransfer {
         return lastProgressNanos;
     }
 
+    /** The earlier of {@code deadlineNanos} and the time at which a chunk or an inquiry is due. */
+    long earlierDeadline(long deadlineNanos) {
+        long earliest = wantsChunk() && notBeforeNanos - deadlineNanos < 0 ? notBeforeNanos : deadlineNanos;
+        return awaitsReply() && inquiryDueNanos - earliest < 0 ? inquiryDueNanos : earliest;
+    }
+
+    // --- chunks ---
+
+    boolean isChunkDue(long nowNanos) {
+        return wantsChunk() && nowNanos - notBeforeNanos >= 0;
+    }
+
+    private boolean wantsChunk() {
+        return offsetKnown && !awaitsChunk && !window.isFull() && nextOffset < snapshot.sizeBytes();
+    }
+
+    boolean awaitsChunk() {
+        return awaitsChunk;
+    }
+
     void awaitChunk() {
         awaitsChunk = true;
     }
 
     /** Schedules a retry of a chunk that could not be read. */
-    void chunkFailed(long retryNanos) {
+    void chunkFailed(long nowNanos) {
         awaitsChunk = false;
-        dueNanos = retryNanos;
+        notBeforeNanos = nowNanos + timeoutNanos;
     }
 
     /** Discards a loaded chunk whose offset is outdated, without delaying the next one. */
@@ -71,27 +102,95 @@ final class SnapshotTransfer {
         awaitsChunk = false;
     }
 
-    /**
-     * Records a sent chunk.
-     *
-     * @param throttleNanos the time that its bytes take at the rate limit
-     */
-    void sent(long nowNanos, long throttleNanos, long resendAfterNanos) {
+    void onChunkSent(int bytes, long nowNanos) {
+        if (window.chunks() == 0) {
+            restartTimer(nowNanos);
+        }
         awaitsChunk = false;
-        notBeforeNanos = nowNanos + throttleNanos;
-        dueNanos = nowNanos + Math.max(throttleNanos, resendAfterNanos);
+        nextOffset += bytes;
+        window.onSent(nextOffset, bytes, nowNanos);
+        long throttleNanos = bytesPerSecond == 0 ? 0 : (long) (bytes * 1e9 / bytesPerSecond);
+        // In a window, the time that the read took counts toward the pause. Otherwise the rate would stay below its
+        // limit.
+        long lateNanos = window.chunks() > 1 ? Math.min(throttleNanos, nowNanos - notBeforeNanos) : 0;
+        notBeforeNanos = nowNanos + throttleNanos - lateNanos;
+    }
+
+    // --- inquiries ---
+
+    boolean isInquiryDue(long nowNanos) {
+        return awaitsReply() && nowNanos - inquiryDueNanos >= 0;
+    }
+
+    private boolean awaitsReply() {
+        return !offsetKnown || window.chunks() > 0 || received == snapshot.sizeBytes();
+    }
+
+    void onInquirySent(long nowNanos) {
+        overdue = true;
+        if (window.chunks() > 0) {
+            doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
+        }
+        if (inquiries.size() < MAX_REMEMBERED_INQUIRIES) {
+            inquiries.add(nextOffset, 0);
+        }
+        inquiryDueNanos = nowNanos + (timeoutNanos << doublings);
+    }
+
+    /** The link is down rather than slow: earlier inquiries will get no reply, and backing off would only delay the resumption. */
+    void onInterrupted(long nowNanos) {
+        inquiries.clear();
+        stopBackingOff(nowNanos);
+    }
+
+    private void stopBackingOff(long nowNanos) {
+        doublings = 0;
+        inquiryDueNanos = nowNanos + Math.min(timeoutNanos, inquiryDueNanos - nowNanos);
+    }
+
+    private void restartTimer(long nowNanos) {
+        overdue = false;
+        doublings = 0;
+        inquiryDueNanos = nowNanos + timeoutNanos;
+    }
+
+    // --- replies ---
+
+    void onWindowAnnounced(long bytes) {
+        window.onAnnounced(bytes);
     }
 
     /** Records how many bytes the follower reports having. */
-    void onReceived(long bytes, long nowNanos) {
-        if (bytes > offset) {
-            lastProgressNanos = nowNanos;
+    void onReceived(long reportedBytes, long nowNanos) {
+        long bytes = Math.min(reportedBytes, snapshot.sizeBytes());
+        if (!offsetKnown) {
+            offsetKnown = true;
+            window.onFirstReply(nowNanos - lastProgressNanos);
         }
-        boolean changed = !offsetKnown || bytes != offset; // false for a duplicate reply
-        offsetKnown = true;
-        offset = Math.min(bytes, snapshot.sizeBytes());
-        if (changed && offset < snapshot.sizeBytes()) {
-            dueNanos = notBeforeNanos;
+        if (bytes > received) {
+            advanceTo(bytes, nowNanos);
+        } else if (bytes == received && inquiries.hasUpTo(bytes)) {
+            inquiries.remove(); // it was sent before the chunks in flight, so it says nothing about them
+            stopBackingOff(nowNanos);
+        } else if (bytes < received || (overdue && window.chunks() > 0)) {
+            received = bytes;
+            nextOffset = bytes;
+            window.onLost();
+            inquiries.clear();
         }
+    }
+
+    private void advanceTo(long bytes, long nowNanos) {
+        while (inquiries.hasUpTo(received)) {
+            inquiries.remove(); // a later chunk has been answered, so this inquiry was dropped
+        }
+        received = bytes;
+        lastProgressNanos = nowNanos;
+        window.onAcknowledged(bytes, nowNanos);
+        if (bytes > nextOffset) {
+            nextOffset = bytes;
+            window.onSkipped();
+        }
+        restartTimer(nowNanos);
     }
 }

@@ -3,14 +3,14 @@ package io.balsa.raft.core;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The snapshot handling that all roles share: storing and installing received snapshots, and compacting the log. */
 final class Snapshots {
 
     private final RaftLog log;
     private long trailingEntries;
-    private Optional<InstallSnapshot> chunk = Optional.empty();
-    private boolean storing;
+    private @Nullable ChunkQueue chunks; // null unless a chunk is waiting or being stored
     private long urgentIndex; // compact up to here as soon as possible
 
     Snapshots(RaftLog log, long trailingEntries) {
@@ -19,24 +19,28 @@ final class Snapshots {
     }
 
     /**
-     * Stores a chunk, or drops it if another is still being stored. The leader resends a dropped chunk. Chunks are also
+     * Stores a chunk, or drops it if the queue exceeds the window. The leader resends a dropped chunk. Chunks are also
      * dropped during an installation: on a stalled disk, newer snapshots could displace the one that is waiting to be
      * installed.
      */
-    void store(InstallSnapshot received) {
-        if (!storing && !log.isInstalling()) {
-            storing = true;
-            chunk = Optional.of(received);
+    void store(InstallSnapshot received, int windowBytes) {
+        if (chunks != null) {
+            chunks.offer(received, windowBytes);
+        } else if (!log.isInstalling()) {
+            chunks = new ChunkQueue(received);
         }
     }
 
     void onChunkStored() {
-        storing = false;
+        if (chunks != null) {
+            chunks.onStored();
+            chunks = chunks.hasNext() ? chunks : null;
+        }
     }
 
     /** Handles a complete snapshot. Its entries are committed, regardless of its sender and the current leader. */
     void onReceived(SnapshotInfo snapshot) {
-        storing = false;
+        chunks = null;
         log.compareWithCommitted(snapshot.last());
         if (snapshot.index() > log.commitIndex() && !log.contains(snapshot.last())) {
             log.install(snapshot);
@@ -75,15 +79,12 @@ final class Snapshots {
     }
 
     boolean hasChunkToStore() {
-        return chunk.isPresent();
+        return chunks != null && chunks.hasNext();
     }
 
     /** Takes the snapshot work for the next Ready. */
     SnapshotWork takeWork(long number) {
-        Optional<InstallSnapshot> received = chunk;
-        if (received.isPresent()) {
-            chunk = Optional.empty();
-        }
+        Optional<InstallSnapshot> received = chunks == null ? Optional.empty() : chunks.takeNext();
         Optional<SnapshotInfo> install = log.takePendingInstall(number);
         long compactTo = log.takePendingCompaction();
         return received.isEmpty() && install.isEmpty() && compactTo == 0

@@ -6,7 +6,7 @@ import io.balsa.raft.storage.LogPosition;
 /**
  * The follower has no entry at the request's previous position, or the request's term is stale.
  *
- * @param rejectedIndex the request's previous index, or {@link #STALE_TERM}
+ * @param rejectedIndex the request's previous index, {@link #STALE_TERM} or {@link #NO_REQUEST}
  * @param hint the highest position at which the logs may still match: neither its index nor its term exceeds that of
  *     the request's previous position. It saves a round trip per entry (section 3.5). It is zero if only the term is
  *     rejected
@@ -23,6 +23,9 @@ public record AppendEntriesRejected(
 
     /** The rejected index of a reply that rejects only the request's term. */
     public static final long STALE_TERM = 0;
+
+    /** The rejected index of a report of lost entries that replies to no AppendEntries. No request is rejected at index 0. */
+    public static final long NO_REQUEST = 0;
 
     @Override
     public void dispatch(Handler handler) {

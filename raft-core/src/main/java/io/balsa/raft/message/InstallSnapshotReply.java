@@ -16,6 +16,19 @@ public record InstallSnapshotReply(long term, NodeId from, NodeId to, LogPositio
     /** The snapshot position of a reply that rejects the request's term. */
     public static final LogPosition STALE_TERM = LogPosition.ZERO;
 
+    /**
+     * Announces that the follower queues this many bytes of chunks while it stores another. The reply names no snapshot, so
+     * leaders of earlier releases ignore it.
+     */
+    public static InstallSnapshotReply announcingWindow(long term, NodeId from, NodeId to, int bytes) {
+        return new InstallSnapshotReply(term, from, to, LogPosition.ZERO, bytes);
+    }
+
+    /** The window that this reply {@linkplain #announcingWindow announces}; 0 for any other reply. */
+    public long windowBytes() {
+        return snapshot.equals(LogPosition.ZERO) ? received : 0;
+    }
+
     @Override
     public void dispatch(Handler handler) {
         handler.onInstallSnapshotReply(this);

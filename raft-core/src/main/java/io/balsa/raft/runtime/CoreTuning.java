@@ -7,13 +7,15 @@ import io.balsa.raft.core.CoreOptions;
 import io.balsa.raft.core.CoreSettings;
 import io.balsa.raft.core.SendWindow;
 import io.balsa.raft.runtime.agent.Hosting;
+import io.balsa.raft.transport.Lane;
+import io.balsa.raft.transport.Transport;
 
 /** Derives the core's settings from {@link RaftConfig}. */
 final class CoreTuning {
 
     private CoreTuning() {}
 
-    static CoreSettings of(RaftConfig config, boolean hosted) {
+    static CoreSettings of(RaftConfig config, boolean hosted, Transport transport) {
         return new CoreSettings(
                 config.electionTimeout().toNanos(),
                 config.heartbeatInterval().toNanos(),
@@ -23,7 +25,7 @@ final class CoreTuning {
                 window(config.pipelining(), config, hosted),
                 config.maxPendingBytes(),
                 share(config.logCacheBytes(), config, hosted),
-                options(config, hosted));
+                options(config, hosted, transport));
     }
 
     /** The in-flight limits per follower. */
@@ -36,7 +38,7 @@ final class CoreTuning {
         return hosted ? Math.max(config.maxBatchBytes(), bytes / Hosting.GROUP_SHARE) : bytes;
     }
 
-    private static CoreOptions options(RaftConfig config, boolean hosted) {
+    private static CoreOptions options(RaftConfig config, boolean hosted, Transport transport) {
         SnapshotConfig snapshots = config.snapshots();
         long timeout = config.electionTimeout().toNanos();
         return new CoreOptions(
@@ -47,6 +49,19 @@ final class CoreTuning {
                 snapshots.trailingEntries(),
                 snapshots.chunkBytes(),
                 snapshots.bytesPerSecond(),
-                hosted);
+                hosted,
+                snapshotWindowBytes(config, hosted, transport));
+    }
+
+    /**
+     * Chunks use the memory of a window of entries, because a follower is sent only one or the other. They must also fit the
+     * receiver's inbox and the transport's queue, which holds at least its largest frame.
+     */
+    private static int snapshotWindowBytes(RaftConfig config, boolean hosted, Transport transport) {
+        long inboxBytes = config.maxInboxBytes() / (hosted ? Hosting.GROUP_SHARE : 2);
+        long queueBytes = Math.min(inboxBytes, transport.maxFrameBytes(Lane.BULK));
+        long memoryBytes =
+                Math.max(config.maxInflightBytes(), config.snapshots().chunkBytes());
+        return (int) Math.min(memoryBytes, queueBytes - queueBytes / 64); // the rest is for headers
     }
 }

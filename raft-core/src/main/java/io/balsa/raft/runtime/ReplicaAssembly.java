@@ -480,7 +480,7 @@ final class ReplicaAssembly {
     private RaftCore core(StoredState state, Bootstrapping bootstrapping) {
         RaftCore created = new RaftCore(
                 parts.self(),
-                CoreTuning.of(parts.config(), placement.isShared()),
+                CoreTuning.of(parts.config(), placement.isShared(), parts.transport()),
                 state,
                 seams.random(),
                 seams.clock().nanoTime(),

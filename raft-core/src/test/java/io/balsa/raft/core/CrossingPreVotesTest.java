@@ -26,7 +26,8 @@ final class CrossingPreVotesTest {
             /* trailingEntries= */ 0,
             /* chunkBytes= */ 1024,
             /* snapshotBytesPerSecond= */ 0,
-            /* hosted= */ true);
+            /* hosted= */ true,
+            /* snapshotWindowBytes= */ 0);
     private static final CoreSettings SETTINGS = new CoreSettings(
             /* electionTimeoutNanos= */ TIMEOUT,
             /* heartbeatIntervalNanos= */ TIMEOUT / 10,

@@ -154,7 +154,7 @@ class ProgressTest {
     void pausesDuringASnapshotTransfer() {
         Progress follower = probing(3);
 
-        follower.becomeSnapshot(SNAPSHOT, 0);
+        follower.becomeSnapshot(SNAPSHOT, 0, Setup.cluster(3).settings());
         boolean paused = follower.isPaused(WINDOW);
         follower.onAccepted(8);
         follower.finishSnapshot();

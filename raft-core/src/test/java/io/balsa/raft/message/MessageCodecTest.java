@@ -95,6 +95,9 @@ class MessageCodecTest {
                 Arguments.of(
                         new InstallSnapshotReply(5, ONE, TWO, LAST, 19),
                         "010d" + TERM_FROM_TO_HEX + LAST_HEX + "0000000000000013"),
+                Arguments.of(
+                        InstallSnapshotReply.announcingWindow(5, ONE, TWO, 1 << 20),
+                        "010d" + TERM_FROM_TO_HEX + "00".repeat(16) + "0000000000100000"),
                 Arguments.of(new TimeoutNow(5, ONE, TWO), "010e" + TERM_FROM_TO_HEX),
                 Arguments.of(
                         new ForwardedProposal(5, ONE, TWO, FORWARDED, EntryKind.SESSION, new byte[] {1, 2, 3}),

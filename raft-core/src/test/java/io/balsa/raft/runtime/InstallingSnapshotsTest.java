@@ -102,7 +102,9 @@ class InstallingSnapshotsTest {
     private List<Long> reportedByteCounts() {
         return node.transport.takeSent().stream()
                 .filter(InstallSnapshotReply.class::isInstance)
-                .map(reply -> ((InstallSnapshotReply) reply).received())
+                .map(InstallSnapshotReply.class::cast)
+                .filter(reply -> reply.windowBytes() == 0)
+                .map(InstallSnapshotReply::received)
                 .toList();
     }
 
@@ -274,13 +276,13 @@ class InstallingSnapshotsTest {
     }
 
     @Test
-    @DisplayName("resumes at the same offset after a lost, duplicate or misplaced chunk")
+    @DisplayName("ignores a duplicate or misplaced chunk, and takes only the new part of an overlapping one")
     void wrongPlace() {
         node.receive(chunk(0, 500));
         node.receive(chunk(0, 500));
         node.receive(chunk(700, 900));
         node.receive(chunk(0, 700));
-        assertThat(reportedByteCounts()).containsExactly(500L, 500L, 500L, 500L);
+        assertThat(reportedByteCounts()).containsExactly(500L, 500L, 500L, 700L);
 
         node.receive(chunk(500, content.length));
 

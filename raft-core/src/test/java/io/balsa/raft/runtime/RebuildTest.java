@@ -15,8 +15,10 @@ import io.balsa.raft.message.ReplacementRequest;
 import io.balsa.raft.message.SnapshotChunk;
 import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.transport.Frame;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -215,6 +217,29 @@ final class RebuildTest {
         assertThat(read(victim)).isNotDone();
         assertAllHold(15);
         assertThat(cluster.sent).hasAtLeastOneElementOfType(ChunkRequest.class);
+    }
+
+    @Test
+    void aReplacementOverASlowLinkIsSentOnce() {
+        start(3);
+        followerWithCorruptSnapshot();
+        cluster.loses = message ->
+                message instanceof SnapshotChunk chunk && chunk.data().size() > 0;
+        assertThat(add("10")).isCompleted();
+
+        for (int seconds = 3; seconds < 12; seconds++) {
+            cluster.advance(Duration.ofSeconds(seconds));
+            List<Frame> delayed = List.copyOf(cluster.lost);
+            cluster.lost.clear();
+            delayed.forEach(cluster::deliver);
+        }
+
+        assertAllHold(15);
+        assertThat(cluster.sent(SnapshotChunk.class))
+                .filteredOn(chunk -> chunk.data().size() > 1)
+                .extracting(SnapshotChunk::offset)
+                .isNotEmpty()
+                .doesNotHaveDuplicates();
     }
 
     @Test

@@ -165,7 +165,8 @@ class RepairTest {
             assertThat(server.takeSent(AppendEntriesRejected.class))
                     .containsExactly(
                             new AppendEntriesRejected(2, TWO, ONE, 3, at(1, 1), /* lost= */ true),
-                            new AppendEntriesRejected(2, TWO, ONE, 2, at(1, 1), /* lost= */ true));
+                            new AppendEntriesRejected(
+                                    2, TWO, ONE, AppendEntriesRejected.NO_REQUEST, at(1, 1), /* lost= */ true));
         }
 
         @Test

@@ -253,6 +253,8 @@ class Section10_2_PipelineTest {
         leader.takeSent();
 
         advanceOneHeartbeat(leader);
+        assertThat(sentToTwo(leader)).extracting(AppendEntries::runs).containsExactly(List.of());
+        reject(leader, 2, at(1, 1));
 
         assertThat(sentToTwo(leader)).extracting(AppendEntries::previous).containsExactly(at(1, 1));
     }

@@ -41,7 +41,9 @@ class Section3_7_CrashesTest {
 
             List<AppendEntries> again = leader.takeSent(AppendEntries.class);
 
-            assertThat(again).as("after %d heartbeats", tries + 1).isNotEmpty();
+            // The pause doubles up to an election timeout, which is five heartbeats.
+            boolean due = tries < 7 ? Integer.bitCount(tries + 1) == 1 : tries % 5 == 2;
+            assertThat(again).as("after %d heartbeats", tries + 1).hasSize(due ? 2 : 0);
         }
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
     }

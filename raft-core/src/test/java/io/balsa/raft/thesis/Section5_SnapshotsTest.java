@@ -159,7 +159,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("resends a chunk that is unacknowledged for an election timeout")
+    @DisplayName("asks about a chunk that is unacknowledged for an election timeout, and resends it if it is lost")
     void repeatsALostChunk() {
         TestServer leader = sendingSnapshot();
         reportOffset(leader, 0);
@@ -167,6 +167,9 @@ class Section5_SnapshotsTest {
         leader.takeSent();
 
         advanceWithQuorum(leader, ELECTION_TIMEOUT);
+        leader.completeLoads();
+        assertThat(chunks(leader)).containsExactly("0+0");
+        reportOffset(leader, 0);
         leader.completeLoads();
 
         assertThat(chunks(leader)).containsExactly("0+100");

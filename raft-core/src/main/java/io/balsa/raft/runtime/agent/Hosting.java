@@ -128,8 +128,8 @@ public interface Hosting {
     /** Runs {@code send} on any thread, once the limit on snapshot transfers allows the chunk. It must not block. */
     void whenMaySend(Load.Chunk chunk, Runnable send);
 
-    /** Frees the slot of the snapshot transfer to this follower, or drops its waiting chunk. */
-    void endTransfer(NodeId follower);
+    /** Frees the slots of all but the newest {@code count} chunks for this follower. With 0, a waiting chunk is dropped too. */
+    void retainChunks(NodeId follower, int count);
 
     /** Why the host's shared threads cannot serve requests; empty if they can. */
     Optional<String> stall();

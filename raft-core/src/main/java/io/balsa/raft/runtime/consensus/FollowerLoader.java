@@ -3,7 +3,6 @@ package io.balsa.raft.runtime.consensus;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Load;
-import io.balsa.raft.core.PeerProgress;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.SnapshotBytes;
 import io.balsa.raft.runtime.agent.Hosting;
@@ -93,17 +92,15 @@ public final class FollowerLoader {
     }
 
     /**
-     * Gives the host back the slots of finished snapshot transfers. A transfer also ends when its follower is gone, or
-     * when this node loses the leadership.
+     * Gives the host back the slots of acknowledged chunks and of finished transfers. A transfer also ends when its
+     * follower is gone, or when this node loses the leadership.
      */
     public void releaseSlots(RaftCore core) {
         if (transfers.isEmpty()) {
             return;
         }
-        SortedSet<NodeId> ended = new TreeSet<>(transfers);
-        core.followers().stream().filter(PeerProgress::receivesSnapshot).forEach(peer -> ended.remove(peer.id()));
-        transfers.removeAll(ended);
-        ended.forEach(hosting.orElseThrow()::endTransfer);
+        transfers.forEach(follower -> hosting.orElseThrow().retainChunks(follower, core.pendingChunks(follower)));
+        transfers.removeIf(follower -> core.pendingChunks(follower) == 0);
     }
 
     public boolean holdsSlots() {

@@ -121,6 +121,7 @@ public final class ReadyDispatcher {
         writeAndSend(ready);
         if (!ready.loads().isEmpty()) {
             ready.loads().forEach(load -> loader.load(load, ready.term()));
+            loader.releaseSlots(core); // after the requests, so that a transfer competes for the slot that it frees
         }
         ready.snapshots().chunk().ifPresent(snapshots::store);
         monitor.publish(ready); // before any future completes, so that its callback sees the new status

@@ -31,7 +31,11 @@ record HostResources(
                 new Multiplexer(parts, seams, bundler, workers.consensus),
                 Hosting.Budgets.of(parts.config()),
                 new ElectionTurns(parts.limits().elections(), timeoutNanos, seams.clock()),
-                new TransferSlots(parts.limits().transfersPerPeer(), timeoutNanos * 3 / 4, seams.clock()),
+                new TransferSlots(
+                        parts.limits().transfersPerPeer(),
+                        parts.config().snapshots().chunkBytes(),
+                        timeoutNanos * 3 / 4,
+                        seams.clock()),
                 new AtomicBoolean(),
                 new LongAdder());
     }

@@ -354,8 +354,8 @@ final class HostedGroup implements Hosting {
     }
 
     @Override
-    public void endTransfer(NodeId follower) {
-        host.transfers().release(id, follower);
+    public void retainChunks(NodeId follower, int count) {
+        host.transfers().retain(id, follower, count);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.snapshot;
 
 import io.balsa.raft.core.Input;
 import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.message.SnapshotBytes;
 import io.balsa.raft.message.SnapshotChunk;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Inbox;
@@ -102,9 +103,7 @@ public final class SnapshotReceiver {
         try {
             SnapshotSink sink = sinkOf(snapshot);
             offset = sink.position();
-            if (chunk.offset() == offset && chunk.data().size() > 0) {
-                sink.write(chunk.data().buffer());
-            }
+            write(sink, chunk.offset(), chunk.data());
             offset = sink.position();
             consensus.accept(offset == snapshot.sizeBytes() ? commit(sink) : new Input.ChunkStored(snapshot, offset));
         } catch (DamagedSnapshotException e) {
@@ -130,9 +129,7 @@ public final class SnapshotReceiver {
         }
         try {
             SnapshotSink sink = sinkOf(snapshot);
-            if (chunk.offset() == sink.position() && chunk.data().size() > 0) {
-                sink.write(chunk.data().buffer());
-            }
+            write(sink, chunk.offset(), chunk.data());
             if (sink.position() < snapshot.sizeBytes()) {
                 fetchedChunkNanos = OptionalLong.of(clock.nanoTime());
                 return OptionalLong.of(sink.position());
@@ -145,6 +142,14 @@ public final class SnapshotReceiver {
         }
         pause();
         return OptionalLong.empty();
+    }
+
+    /** Writes the part of the data that the sink needs next. After skipping a file, the sink may be in the middle of a chunk. */
+    private static void write(SnapshotSink sink, long offset, SnapshotBytes data) {
+        long known = sink.position() - offset;
+        if (known >= 0 && known < data.size()) {
+            sink.write(data.buffer().position((int) known).slice());
+        }
     }
 
     /** Whether a replacement is arriving, which a local snapshot would set back. */

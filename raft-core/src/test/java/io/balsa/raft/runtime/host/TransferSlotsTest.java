@@ -17,7 +17,7 @@ final class TransferSlotsTest {
     private static final long LARGE = 1 << 30;
 
     private long nowNanos;
-    private final TransferSlots slots = new TransferSlots(8, 100, () -> nowNanos);
+    private final TransferSlots slots = new TransferSlots(8, 16, 100, () -> nowNanos);
     private final List<Integer> sent = new ArrayList<>();
 
     @Test
@@ -34,7 +34,7 @@ final class TransferSlotsTest {
         fill(11);
 
         slots.release(8); // it was still waiting
-        slots.release(0, NodeId.of(2));
+        slots.retain(0, NodeId.of(2), 0);
         slots.release(7);
 
         assertThat(sent).containsExactly(9, 10);
@@ -84,13 +84,59 @@ final class TransferSlotsTest {
         assertThat(sent).containsExactly(8, 0);
     }
 
+    @Test
+    void oneTransferMayUseEverySlotAndFreesOneWithEachAcknowledgement() {
+        IntStream.range(0, 9).forEach(chunk -> requestAnother(0, 2, LARGE, 16L * chunk, 16));
+        assertThat(sent).hasSize(8);
+
+        slots.retain(0, NodeId.of(2), 8);
+
+        assertThat(sent).hasSize(9);
+    }
+
+    @Test
+    void shortChunksShareASlot() {
+        IntStream.range(0, 40).forEach(group -> requestAnother(group, 2, LARGE, 0, 4));
+
+        assertThat(sent).hasSize(32);
+    }
+
+    @Test
+    void aSlowLinkGetsOnlyAsManyChunksAsItDelivers() {
+        fill(20);
+
+        for (int group = 0; group < 4; group++) {
+            nowNanos += 700;
+            slots.tick();
+            slots.release(group);
+        }
+
+        assertThat(sent).containsExactly(8, 9, 10, 11);
+    }
+
+    @Test
+    void transfersThatAllStallLoseTheirSlots() {
+        fill(10);
+
+        nowNanos = 800;
+        slots.tick();
+
+        assertThat(sent).containsExactly(8, 9);
+    }
+
     private void fill(int groups) {
         IntStream.range(0, groups).forEach(group -> request(group, 2, LARGE, 0));
         sent.clear();
     }
 
+    /** Requests a full chunk, after the previous one was acknowledged. */
     private void request(int group, long peer, long size, long offset) {
+        requestAnother(group, peer, size, offset, 16);
+        slots.retain(group, NodeId.of(peer), 1);
+    }
+
+    private void requestAnother(int group, long peer, long size, long offset, int length) {
         SnapshotInfo snapshot = new SnapshotInfo(new LogPosition(5, 1), 0, Membership.ofVoters(Hosts.THREE), size, 0);
-        slots.request(group, new Load.Chunk(NodeId.of(peer), snapshot, offset, 1), () -> sent.add(group));
+        slots.request(group, new Load.Chunk(NodeId.of(peer), snapshot, offset, length), () -> sent.add(group));
     }
 }

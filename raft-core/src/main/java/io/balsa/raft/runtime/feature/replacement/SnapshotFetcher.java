@@ -27,11 +27,14 @@ import org.jspecify.annotations.Nullable;
  * Fetches a peer's snapshot to replace a local snapshot that was rejected (ADR 115). It asks the members in turn. It
  * accepts only a snapshot whose entries the local log has committed, so the log never changes. Runs on the consensus
  * thread.
+ *
+ * <p>When a chunk is overdue, the fetcher asks for the snapshot's last byte, the smallest reply that every release can give. That
+ * byte travels behind the chunk, so the chunk is lost if the byte arrives first.
  */
 public final class SnapshotFetcher implements Duty, MessageFilter {
 
-    /** How often a chunk is requested before another peer is asked. */
-    private static final int MAX_REQUESTS = 5;
+    /** The election timeouts without a chunk after which another peer is asked, unless the link has proved to be slow. */
+    private static final byte MIN_PATIENCE = 5;
 
     /**
      * The pause before a transfer doubles each time that a replacement is also rejected. It doubles at most this many
@@ -52,6 +55,7 @@ public final class SnapshotFetcher implements Duty, MessageFilter {
     private boolean active;
     private int replacements; // the number of snapshots fetched since a snapshot last proved to be good
     private int turn;
+    private byte patience = MIN_PATIENCE;
     private long nowNanos;
     private long dueNanos;
 
@@ -59,7 +63,8 @@ public final class SnapshotFetcher implements Duty, MessageFilter {
         final NodeId donor;
         final SnapshotInfo snapshot;
         long offset;
-        int requests; // how often the chunk at the current offset was requested
+        int timeouts; // how many have begun since the chunk at the current offset was first requested
+        boolean overdue; // the last byte was requested after that chunk
         boolean storing;
 
         Transfer(NodeId donor, SnapshotInfo snapshot) {
@@ -129,6 +134,7 @@ public final class SnapshotFetcher implements Duty, MessageFilter {
         if (active) {
             active = false;
             transfer = null;
+            patience = MIN_PATIENCE;
             replacements++;
         }
         if (replacements > 0 && publisher.distrust().isEmpty()) {
@@ -138,9 +144,12 @@ public final class SnapshotFetcher implements Duty, MessageFilter {
 
     private void request(SnapshotInfo rejected) {
         Transfer current = transfer;
-        if (current != null && current.requests++ < MAX_REQUESTS) {
-            sender.sendNodeMessage(
-                    new ChunkRequest(core.currentTerm(), core.self(), current.donor, current.snapshot, current.offset));
+        if (current != null && current.timeouts < patience) {
+            if (Integer.bitCount(current.timeouts) <= 1) { // at once, and then after 1, 2, 4 and so on
+                current.overdue = current.timeouts > 0;
+                requestChunk(current, current.overdue ? current.snapshot.sizeBytes() - 1 : current.offset);
+            }
+            current.timeouts++;
             return;
         }
         transfer = null;
@@ -155,6 +164,11 @@ public final class SnapshotFetcher implements Duty, MessageFilter {
                     + ". No other member could replace it. Start the node once with rebuildState(), which falls back to an"
                     + " older snapshot if the newest is unreadable; if that fails, restore a backup");
         }
+    }
+
+    private void requestChunk(Transfer current, long offset) {
+        sender.sendNodeMessage(
+                new ChunkRequest(core.currentTerm(), core.self(), current.donor, current.snapshot, offset));
     }
 
     @Override
@@ -175,14 +189,34 @@ public final class SnapshotFetcher implements Duty, MessageFilter {
             current = new Transfer(chunk.from(), chunk.snapshot());
             transfer = current;
         } else if (current == null || !current.snapshot.equals(chunk.snapshot()) || current.offset != chunk.offset()) {
-            return; // a late or duplicate chunk
+            onUnexpected(chunk);
+            return;
         }
+        raisePatience(2 * current.timeouts);
         current.storing = true;
         dueNanos = nowNanos + (bytesPerSecond == 0 ? 0 : (long) (chunk.data().size() * 1e9 / bytesPerSecond));
         snapshots.store(chunk, next -> {
             stored.put(next);
             wake.run();
         });
+    }
+
+    private void onUnexpected(SnapshotChunk chunk) {
+        Transfer current = transfer;
+        boolean fromDonor = current != null && current.donor.equals(chunk.from());
+        if (!fromDonor && chunk.data().size() > 1) {
+            raisePatience(2 * patience); // the previous donor was only slow
+        } else if (current != null
+                && fromDonor
+                && current.overdue
+                && chunk.data().size() == 1) {
+            current.overdue = false;
+            requestChunk(current, current.offset);
+        }
+    }
+
+    private void raisePatience(int timeouts) {
+        patience = (byte) Math.max(patience, Math.min(timeouts, Byte.MAX_VALUE));
     }
 
     /**
@@ -202,7 +236,8 @@ public final class SnapshotFetcher implements Duty, MessageFilter {
         if (current != null && next.isPresent()) {
             current.storing = false;
             current.offset = next.getAsLong();
-            current.requests = 0;
+            current.timeouts = 0;
+            current.overdue = false;
         } else {
             transfer = null;
             dueNanos = nowNanos + timeoutNanos;
