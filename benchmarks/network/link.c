@@ -89,6 +89,7 @@ int main(int count, char **arguments) {
     if (count != 3) errx(2, "expected ROUND_TRIP_MS MBIT_PER_SECOND");
     delay_nanos = atoll(arguments[1]) * MILLISECOND / 2;
     mbit_per_second = atoll(arguments[2]);
+    prctl(PR_SET_NAME, "benchmark-link");
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     prctl(PR_SET_TIMERSLACK, 1);
 

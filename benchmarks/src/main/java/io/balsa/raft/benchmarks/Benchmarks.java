@@ -12,6 +12,7 @@ import io.balsa.raft.benchmarks.cluster.OverloadCommand;
 import io.balsa.raft.benchmarks.cluster.ReadsCommand;
 import io.balsa.raft.benchmarks.cluster.RemoteCommand;
 import io.balsa.raft.benchmarks.cluster.RestartCommand;
+import io.balsa.raft.benchmarks.cluster.SnapshotCommand;
 import io.balsa.raft.benchmarks.cluster.StalledCommand;
 import io.balsa.raft.benchmarks.database.RecordsCommand;
 import io.balsa.raft.benchmarks.page.PageCommand;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Spec;
             CoordinationCommand.class,
             KvStoreCommand.class,
             StalledCommand.class,
+            SnapshotCommand.class,
             FailoverCommand.class,
             RestartCommand.class,
             GroupsCommand.class,

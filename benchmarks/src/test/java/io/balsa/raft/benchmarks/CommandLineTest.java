@@ -49,6 +49,9 @@ final class CommandLineTest {
                 "reads --policy linearizable,lease,local",
                 "coordination --parts locks,leases --contenders 2,16 --pause 0ms,2ms --watchers remote --leases 100_000",
                 "overload --subjects balsa-limited,balsa-remote --parts slow-leader --rate 200",
+                "cluster --load poisson:500,leader-reads:500,follower-reads:500",
+                "snapshot --state-mib 160 --rate 50",
+                "failover --signal kill,stop",
                 "stalled --concurrency 64",
                 "failover --trials 20 --lease-reads",
                 "groups --parts idle,failover --groups 1,10_000",
@@ -83,6 +86,8 @@ final class CommandLineTest {
                 "cluster --load open",
                 "cluster --load async:0",
                 "cluster --load busy",
+                "cluster --load leader-reads",
+                "groups --load poisson",
                 "cluster --build old",
                 "cluster --build old=missing.jar",
                 "cluster --build old=src",
@@ -106,7 +111,7 @@ final class CommandLineTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @DisplayName("explains why a peer cannot run")
+    @DisplayName("explains why a subject cannot run")
     @CsvSource({
         "cluster --subjects jgroups-raft, -Ppeers",
         "cluster --subjects ratis, -Ppeers",
@@ -114,6 +119,7 @@ final class CommandLineTest {
         "overload --subjects sofa-jraft-limited, -Ppeers",
         "groups --sofa-jraft, -Ppeers",
         "coordination --zookeeper, -Ppeers",
+        "snapshot, benchmarks/network/run",
         "cluster --subjects zookeeper, only in coordination",
         "groups --sofa-jraft --groups 1000, at most 100",
         "cluster --subjects sofa-jraft --sync-delay 1ms, cannot delay"

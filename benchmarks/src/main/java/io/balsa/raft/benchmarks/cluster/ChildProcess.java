@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -147,11 +146,9 @@ final class ChildProcess implements AutoCloseable {
         process.destroyForcibly();
     }
 
-    /** Kills the process, waits until it has exited, and returns the time just before the kill. */
-    Instant kill() throws InterruptedException {
-        Instant now = Instant.now();
+    /** Kills the process, and waits until it has exited. */
+    void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
-        return now;
     }
 
     /** Sends it a signal, such as {@code STOP}. */

@@ -6,7 +6,6 @@ import io.balsa.raft.benchmarks.report.Report;
 import io.balsa.raft.benchmarks.report.Rounds;
 import io.balsa.raft.benchmarks.report.WarmUp;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,10 +84,7 @@ final class ClusterBenchmark {
 
     private List<ProcessGroup> open(Workplace workplace, Set<NodeOption> nodeOptions, String work)
             throws IOException, InterruptedException {
-        List<ProcessGroup> groups = new ArrayList<>();
-        for (Contender contender : contenders) {
-            groups.add(workplace.open(contender, nodeOptions));
-        }
+        List<ProcessGroup> groups = workplace.open(contenders, nodeOptions);
         for (ProcessGroup group : groups) {
             attempt(group, () -> {
                 group.askAll("leads"); // a process replies once it has started
@@ -114,6 +110,7 @@ final class ClusterBenchmark {
 
     private static List<WarmUp.Load> loads(ProcessGroup group, List<LoadOrder> orders) {
         return orders.stream()
+                .filter(order -> order.appliesTo(group))
                 .<WarmUp.Load>map(order -> seconds -> group.measure(order, 0, seconds))
                 .toList();
     }
@@ -137,7 +134,7 @@ final class ClusterBenchmark {
         }
         // Memory comes last: a full collection shrinks the heap, which would slow the next round.
         for (LoadOrder order : orders) {
-            for (ProcessGroup group : groups) {
+            for (ProcessGroup group : groups.stream().filter(order::appliesTo).toList()) {
                 Rounds.Trial memory = () -> group.measureMemory(order, times.warmupSeconds());
                 attempt(group, () -> rounds.addOnce(group.label(), order.setting(), memory));
             }
@@ -146,7 +143,7 @@ final class ClusterBenchmark {
 
     private void runRound(int round, List<ProcessGroup> groups, LoadOrder order)
             throws IOException, InterruptedException {
-        for (ProcessGroup group : groups) {
+        for (ProcessGroup group : groups.stream().filter(order::appliesTo).toList()) {
             Rounds.Trial trial = () -> group.takeTurn(order, times.warmupSeconds(), times.seconds());
             attempt(group, () -> rounds.add(round, group.label(), order.setting(), trial));
         }

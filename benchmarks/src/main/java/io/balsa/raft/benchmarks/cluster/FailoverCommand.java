@@ -6,6 +6,7 @@ import io.balsa.raft.benchmarks.report.Setting;
 import io.balsa.raft.benchmarks.report.Trials;
 import io.balsa.raft.benchmarks.support.Numbers;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Option;
 /** {@code failover}: the time from the end of a leader to the first commit of the next. */
 @Command(
         name = "failover",
-        description = "Kills the leader under load (kill -9) and measures the time to the next commit.")
+        description = "Kills or stops the leader under load and measures the time to the next commit.")
 public final class FailoverCommand implements Callable<Integer> {
 
     @Option(names = "--trials", converter = Numbers.Positive.class, description = "Number of trials.")
@@ -34,6 +35,12 @@ public final class FailoverCommand implements Callable<Integer> {
     @Option(names = "--lease-reads", description = "Enable lease reads; failover then waits for the lease to expire.")
     private boolean leaseReads;
 
+    @Option(names = "--signal", split = ",", description = "How the leader fails: ${COMPLETION-CANDIDATES}.")
+    private List<Signal> signals = List.of(Signal.KILL);
+
+    @Mixin
+    private BuildOptions builds = new BuildOptions();
+
     @Mixin
     private ProcessOptions processes = new ProcessOptions();
 
@@ -46,14 +53,22 @@ public final class FailoverCommand implements Callable<Integer> {
                 "commits " + concurrency + " " + payloadBytes,
                 leaseReads ? Set.of(NodeOption.LEASE_READS) : Set.of());
         try (Workplace workplace = new Workplace(processes)) {
-            ProcessGroup group = workplace.open(Subject.BALSA, order.nodeOptions());
+            List<ProcessGroup> groups = workplace.open(builds.contenders(List.of(Subject.BALSA)), order.nodeOptions());
             Map<String, Object> facts = processes.state(
-                    group,
-                    trials + " times kill -9 of the leader, " + concurrency + " commands of " + payloadBytes
+                    groups.get(0),
+                    trials + " failures for each signal, " + concurrency + " commands of " + payloadBytes
                             + " bytes outstanding");
-            Trials killings = new Trials(group.label(), setting, processes.calibrator());
-            killings.run(trials, () -> group.failOver(order, warmupSeconds));
-            killings.report().publish(processes.json(), facts);
+            Trials failures = new Trials(processes.calibrator());
+            for (ProcessGroup group : groups) {
+                group.askAll("catch-up"); // a build that is still starting would slow the other's first trial
+                for (Signal signal : signals) {
+                    failures.add(
+                            group.label(),
+                            setting.and("signal", signal),
+                            () -> group.failOver(signal, order, warmupSeconds));
+                }
+            }
+            failures.run(trials).publish(processes.json(), facts);
         }
         return 0;
     }

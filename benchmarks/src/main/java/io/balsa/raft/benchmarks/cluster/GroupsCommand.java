@@ -178,7 +178,7 @@ public final class GroupsCommand implements Callable<Integer> {
             try (Workplace workplace = new Workplace(processes)) {
                 HostCluster cluster = open(workplace, build);
                 Setting setting = prepareIdle(cluster, Math.multiplyExact(led, Subject.HOST.processes()));
-                for (HostCluster.Signal signal : HostCluster.Signal.values()) {
+                for (Signal signal : Signal.values()) {
                     for (int round = 1; round <= times.rounds(); round++) {
                         int trial = round;
                         rounds.add(

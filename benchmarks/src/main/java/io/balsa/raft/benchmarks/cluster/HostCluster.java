@@ -23,12 +23,6 @@ final class HostCluster {
 
     private static final int MAX_TRIES = 5;
 
-    /** The ways in which a host fails. */
-    enum Signal {
-        KILL,
-        STOP
-    }
-
     private record Status(int leaders, int leaderless, int quiescent, int stopped) {
 
         static Status ofLine(String line) {

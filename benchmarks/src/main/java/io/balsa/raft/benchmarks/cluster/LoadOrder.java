@@ -26,6 +26,10 @@ record LoadOrder(Setting setting, Operation operation, String words, Set<NodeOpt
                 Set.of());
     }
 
+    boolean appliesTo(ProcessGroup group) {
+        return operation != Operation.READ || group.subject().runsReads();
+    }
+
     boolean runsAtFollower() {
         return LoadKind.FOLLOWER_READS.toString().equals(setting.values().get("load"));
     }

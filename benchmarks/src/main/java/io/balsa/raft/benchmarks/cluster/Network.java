@@ -6,29 +6,32 @@ import java.nio.LongBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 
 /** The emulated network in which {@code benchmarks/network/run} has started this process. */
-record Network(String profile, long linkPid) {
+public record Network(String profile, long linkPid) {
 
     /** Empty on plain loopback. */
-    static Optional<Network> current() {
+    public static Optional<Network> current() {
         return Optional.ofNullable(System.getenv("BENCHMARK_NETWORK"))
                 .map(profile -> new Network(profile, Long.parseLong(System.getenv("BENCHMARK_LINK_PID"))));
     }
 
-    /** Sets whether packets to this port share the profile's bandwidth. At first, no port is limited. */
-    void setLimited(int port, boolean limited) throws IOException {
-        ports().put(2 * port, limited ? 1 : 0);
+    /** Sets whether packets to these ports share the profile's bandwidth. At first, no port is limited. */
+    void setLimited(List<Integer> ports, boolean limited) throws IOException {
+        for (int port : ports) {
+            table().put(2 * port, limited ? 1 : 0);
+        }
     }
 
     /** The TCP payload that the link has carried to this port, without the packets that it dropped. */
     long bytesTo(int port) throws IOException {
-        return ports().get(2 * port + 1);
+        return table().get(2 * port + 1);
     }
 
     /** The array of {@code struct port} in {@code link.c}. */
-    private LongBuffer ports() throws IOException {
+    private LongBuffer table() throws IOException {
         Path table = Path.of("/proc", String.valueOf(linkPid), "fd", "3");
         try (FileChannel file = FileChannel.open(table, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             return file.map(FileChannel.MapMode.READ_WRITE, 0, file.size())

@@ -16,6 +16,14 @@ final class Polling {
         Optional<T> poll() throws IOException;
     }
 
+    interface Condition {
+        boolean holds() throws IOException;
+    }
+
+    static void until(String goal, long intervalMillis, Condition condition) throws IOException, InterruptedException {
+        await(goal, intervalMillis, () -> condition.holds() ? Optional.of(goal) : Optional.empty());
+    }
+
     /** Returns the first result, or throws an {@link IOException} that names the goal. */
     static <T> T await(String goal, long intervalMillis, Poll<T> poll) throws IOException, InterruptedException {
         long start = System.nanoTime();

@@ -93,7 +93,7 @@ final class ProcessGroup implements AutoCloseable {
         start();
     }
 
-    private void start(int id, Set<NodeOption> nodeOptions) throws IOException {
+    private ChildProcess start(int id, Set<NodeOption> nodeOptions) throws IOException {
         String name = label + "-" + id;
         NodeProcess.ServerFiles files = new NodeProcess.ServerFiles(dir.resolve(name), options.syncDelay());
         List<String> arguments = NodeProcess.arguments(subject, id, ports, files, nodeOptions);
@@ -101,7 +101,9 @@ final class ProcessGroup implements AutoCloseable {
         if (nodeOptions.contains(NodeOption.COMPILATION_LOG)) {
             flags.add(Compilations.logFlag(compilationLog(id)));
         }
-        processes.put(id, ChildProcess.start(name, flags, classPath, NodeProcess.class, arguments));
+        ChildProcess process = ChildProcess.start(name, flags, classPath, NodeProcess.class, arguments);
+        processes.put(id, process);
+        return process;
     }
 
     /** The file of {@link NodeOption#COMPILATION_LOG}. */
@@ -115,9 +117,13 @@ final class ProcessGroup implements AutoCloseable {
     }
 
     /** Kills a process if it still runs, and starts another on its files. */
-    void replace(ChildProcess process) throws IOException, InterruptedException {
+    ChildProcess replace(ChildProcess process) throws IOException, InterruptedException {
         process.kill();
-        start(idOf(process), nodeOptions);
+        return start(idOf(process), nodeOptions);
+    }
+
+    int portOf(ChildProcess process) {
+        return ports.get(idOf(process) - 1);
     }
 
     String label() {
@@ -246,23 +252,33 @@ final class ProcessGroup implements AutoCloseable {
     }
 
     /**
-     * Kills the leader under load. After the failover, restarts that process and waits until it has caught up.
+     * Kills or stops the leader under load. After the failover, restarts that process and waits until it has caught up.
      *
-     * @return the time from the kill to the first commit after it
+     * @return the time from the signal to the first commit after it
      */
-    Duration failOver(LoadOrder order, double warmupSeconds) throws IOException, InterruptedException {
+    Duration failOver(Signal signal, LoadOrder order, double warmupSeconds) throws IOException, InterruptedException {
         ChildProcess leader = awaitLeader();
         leader.ask(order.words());
         Seconds.sleep(warmupSeconds);
         int id = idOf(leader);
         processes.remove(id);
         askAll("await-commit");
-        Instant killed = leader.kill();
-        Duration passed = Duration.between(killed, awaitFirstCommit());
+        Instant failed = Instant.now();
+        Duration passed;
+        try {
+            if (signal == Signal.KILL) {
+                leader.destroy();
+            } else {
+                leader.signal(signal.name());
+            }
+            passed = Duration.between(failed, awaitFirstCommit());
+        } finally {
+            leader.kill();
+        }
         start(id, nodeOptions);
         askAll("catch-up");
         if (passed.isNegative()) {
-            throw new IllegalStateException("another leader was elected before the first was killed");
+            throw new IllegalStateException("another leader was elected before the first failed");
         }
         return passed;
     }

@@ -48,9 +48,9 @@ public final class RestartCommand implements Callable<Integer> {
                     group, trials + " restarts of all with " + entries + " entries of " + payloadBytes + " bytes");
             group.awaitLeader().ask("fill " + entries + " " + payloadBytes);
             group.askAll("catch-up");
-            Trials restarts = new Trials(group.label(), Setting.of("leaseReads", leaseReads), processes.calibrator());
-            restarts.run(trials, group::restart);
-            restarts.report().publish(processes.json(), facts);
+            Trials restarts = new Trials(processes.calibrator());
+            restarts.add(group.label(), Setting.of("leaseReads", leaseReads), group::restart);
+            restarts.run(trials).publish(processes.json(), facts);
         }
         return 0;
     }

@@ -46,6 +46,14 @@ final class Workplace implements AutoCloseable {
         return group;
     }
 
+    List<ProcessGroup> open(List<Contender> contenders, Set<NodeOption> nodeOptions) throws IOException {
+        List<ProcessGroup> opened = new ArrayList<>();
+        for (Contender contender : contenders) {
+            opened.add(open(contender, nodeOptions));
+        }
+        return opened;
+    }
+
     /** Starts a remote client of a group, on the same build. */
     synchronized ChildProcess startClient(ProcessGroup group, int maxPending, Duration timeout)
             throws IOException, InterruptedException {

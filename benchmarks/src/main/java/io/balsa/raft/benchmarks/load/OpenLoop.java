@@ -20,9 +20,12 @@ public final class OpenLoop implements Load {
     /** Below the 4,096 requests at which Ratis refuses more. */
     private static final int MAX_POISSON_OUTSTANDING = 4000;
 
+    private static final long MAX_POISSON_LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final Supplier<CompletableFuture<?>> operation;
     private final DoubleSupplier nanosBetween;
     private final long maxOutstanding;
+    private final long maxLateNanos;
     private final Latencies latencies = new Latencies();
     private final AtomicLong answered = new AtomicLong();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -33,21 +36,26 @@ public final class OpenLoop implements Load {
 
     /** Creates a load that starts the operation {@code perSecond} times a second. */
     public OpenLoop(int perSecond, Supplier<CompletableFuture<?>> operation) {
-        this(() -> 1e9 / perSecond, Long.MAX_VALUE, operation);
+        this(() -> 1e9 / perSecond, Long.MAX_VALUE, Long.MAX_VALUE, operation);
     }
 
-    private OpenLoop(DoubleSupplier nanosBetween, long maxOutstanding, Supplier<CompletableFuture<?>> operation) {
+    private OpenLoop(
+            DoubleSupplier nanosBetween,
+            long maxOutstanding,
+            long maxLateNanos,
+            Supplier<CompletableFuture<?>> operation) {
         this.nanosBetween = nanosBetween;
         this.maxOutstanding = maxOutstanding;
+        this.maxLateNanos = maxLateNanos;
         this.operation = operation;
     }
 
     /**
      * Creates a load of independent arrivals, on the same schedule every time. It skips arrivals while too many requests are
-     * outstanding, so that an overloaded subject shows a lower rate and a long queue instead of failing.
+     * outstanding or it is far behind, so that an overloaded subject shows a lower rate instead of failing.
      */
     static OpenLoop poisson(int perSecond, Supplier<CompletableFuture<?>> operation) {
-        return new OpenLoop(poissonGapNanos(perSecond), MAX_POISSON_OUTSTANDING, operation);
+        return new OpenLoop(poissonGapNanos(perSecond), MAX_POISSON_OUTSTANDING, MAX_POISSON_LATE_NANOS, operation);
     }
 
     static DoubleSupplier poissonGapNanos(int perSecond) {
@@ -72,7 +80,7 @@ public final class OpenLoop implements Load {
             if (early > 0) {
                 LockSupport.parkNanos(this, early);
             } else {
-                if (count - answered.get() < maxOutstanding) {
+                if (count - answered.get() < maxOutstanding && -early < maxLateNanos) {
                     ask(due);
                     asked = ++count;
                 }

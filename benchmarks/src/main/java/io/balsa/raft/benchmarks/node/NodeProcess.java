@@ -133,7 +133,7 @@ public final class NodeProcess {
             case HOST -> new HostServer(setup);
             case JGROUPS_RAFT, JGROUPS_RAFT_TLS, SOFA_JRAFT, SOFA_JRAFT_TLS, RATIS, RATIS_TLS, ZOOKEEPER ->
                 Peers.find().orElseThrow().open(subject, setup);
-            case NULL, SYNC_ONLY -> id == 1 ? new NullLeader(setup) : new NullFollower(setup);
+            case NULL, NULL_EAGER, SYNC_ONLY -> id == 1 ? new NullLeader(subject, setup) : new NullFollower(setup);
         };
     }
 }

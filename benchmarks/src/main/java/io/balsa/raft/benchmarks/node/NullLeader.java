@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -41,6 +42,8 @@ final class NullLeader implements Server {
     private final List<SocketChannel> followers = new ArrayList<>();
     private final Queue<Proposal> waiting = new ConcurrentLinkedQueue<>();
     private final Thread thread;
+    private final Optional<Thread> syncer; // without it, the sending thread syncs
+    private volatile long written;
     private volatile boolean parked;
     private volatile boolean stopped;
 
@@ -49,7 +52,7 @@ final class NullLeader implements Server {
     private final long[] synced; // bytes that each has on its disk, this server first; guarded by lock
 
     /** A leader of all the others that the setup names. */
-    NullLeader(ServerSetup setup) throws IOException {
+    NullLeader(Subject subject, ServerSetup setup) throws IOException {
         file = new RingFile(setup.dir(), setup.meter());
         synced = new long[setup.ports().size()];
         for (int port : setup.ports().subList(1, setup.ports().size())) {
@@ -59,6 +62,7 @@ final class NullLeader implements Server {
             int who = followers.size();
             start("null-answers-" + who, () -> readAnswers(follower, who));
         }
+        syncer = subject == Subject.NULL_EAGER ? Optional.of(start("null-sync", this::keepSyncing)) : Optional.empty();
         thread = start("null-leader", this::lead);
     }
 
@@ -148,9 +152,32 @@ final class NullLeader implements Server {
                     follower.write(bytes);
                 }
             }
-            file.append(buffer);
-            hasSynced(0, end);
+            file.write(buffer);
+            written = end;
+            if (syncer.isPresent()) {
+                LockSupport.unpark(syncer.get());
+            } else {
+                sync();
+            }
         }
+    }
+
+    private void keepSyncing() throws IOException {
+        long end = 0;
+        while (!stopped) {
+            if (end == written) {
+                LockSupport.park(this);
+            } else {
+                end = sync();
+            }
+        }
+    }
+
+    private long sync() throws IOException {
+        long end = written;
+        file.sync();
+        hasSynced(0, end);
+        return end;
     }
 
     private List<Proposal> take(ByteBuffer into) {
@@ -200,6 +227,7 @@ final class NullLeader implements Server {
     @Override
     public void close() {
         stopped = true;
+        syncer.ifPresent(LockSupport::unpark);
         LockSupport.unpark(thread);
         try {
             thread.join(TimeUnit.SECONDS.toMillis(1));

@@ -88,6 +88,12 @@ final class RaftServer implements Server {
                 machine.cost().setMillis(Long.parseLong(words[1]));
                 yield "";
             }
+            case "snapshot" -> {
+                machine.padSnapshots(Integer.parseInt(words[1]));
+                node.snapshots().trigger().join();
+                yield "";
+            }
+            case "applied" -> Long.toString(node.status().appliedIndex());
             case "term" -> Long.toString(node.status().term());
             case "ready" -> Boolean.toString(node.health().ready());
             case "overloaded" -> Boolean.toString(node.health().has(RaftHealth.Kind.OVERLOADED));

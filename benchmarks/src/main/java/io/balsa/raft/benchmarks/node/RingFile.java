@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A preallocated file that is written over and over again, so that its size never changes. For one thread. */
+/** A preallocated file that is written over and over again, so that its size never changes. For one writer. */
 final class RingFile implements Closeable {
 
     private static final int SIZE_BYTES = 256 << 20;
@@ -32,12 +32,20 @@ final class RingFile implements Closeable {
 
     /** Makes these bytes durable: one write, one sync. */
     void append(ByteBuffer bytes) throws IOException {
+        write(bytes);
+        sync();
+    }
+
+    void write(ByteBuffer bytes) throws IOException {
         if (position + bytes.remaining() > SIZE_BYTES) {
             position = 0;
         }
         while (bytes.hasRemaining()) {
             position += channel.write(bytes, position);
         }
+    }
+
+    void sync() throws IOException {
         meter.measure(() -> channel.force(false));
     }
 

@@ -40,6 +40,8 @@ public enum Subject {
     ZOOKEEPER(3),
     /** Null replication, the baseline: replication and sync without Raft. */
     NULL(3),
+    /** Null replication whose leader also sends during its own sync, which lowers latency on a slow disk. */
+    NULL_EAGER(3),
     /** One process that writes and syncs. It shows how much null replication adds to the cost of a sync. */
     SYNC_ONLY(1);
 
@@ -65,7 +67,12 @@ public enum Subject {
 
     /** Whether this is another Raft library, or ZooKeeper. */
     public boolean isOtherLibrary() {
-        return !isBalsa() && this != NULL && this != SYNC_ONLY;
+        return !isBalsa() && this != NULL && this != NULL_EAGER && this != SYNC_ONLY;
+    }
+
+    /** Whether loads of reads apply. jgroups-raft and Ratis complete a read without a round trip of its own, so they do not compare. */
+    public boolean runsReads() {
+        return !isOtherLibrary() || this == SOFA_JRAFT || this == SOFA_JRAFT_TLS;
     }
 
     /** Whether the log keeps every command. */

@@ -36,6 +36,11 @@ record Run(String command, String machine, String work, String baseline, List<Ro
     static final String ALLOCATED = "bytes allocated/commit, leader";
     static final String ALLOCATED_BY_ALL = "bytes allocated/commit, all";
 
+    static final String RESENT = "% resent";
+    static final List<String> REQUEST_FIGURES = List.of(P50, P99, RATE, "reads/s");
+    static final List<String> TRANSFER_FIGURES =
+            List.of("Mbit/s", RESENT, "write p50 ms", "write p99 ms", "write p50 before ms");
+
     static final String SLOWEST = "slowest round";
     static final String FASTEST = "fastest round";
     static final String SPREAD = "spread";
@@ -53,6 +58,7 @@ record Run(String command, String machine, String work, String baseline, List<Ro
             "rate",
             "commands per group",
             "signal",
+            "state MiB",
             "leaseReads",
             "contenders",
             "pause us",
@@ -137,14 +143,29 @@ record Run(String command, String machine, String work, String baseline, List<Ro
         JsonNode root = JsonMapper.shared().readTree(Files.readAllBytes(file));
         List<Run> runs = new ArrayList<>();
         for (JsonNode run : root.isArray() ? root.valueStream().toList() : List.of(root)) {
-            String command = run.path("command").asString("");
+            String command = commandOf(run, file);
             List<String> parts = PARTS.stream().filter(run::has).toList();
             if (parts.isEmpty()) {
-                runs.add(of(command.equals(CLUSTER) ? CLUSTER + variant(run) : command, run, run, file));
+                runs.add(of(command, run, run, file));
             }
             parts.forEach(part -> runs.add(of(command + " " + part, run, run.get(part), file)));
         }
         return runs;
+    }
+
+    /** Begins with the emulated network, if any, so that such a run never replaces one on loopback. */
+    private static String commandOf(JsonNode run, Path file) {
+        String name = run.path("command").asString("");
+        String command = name.equals(CLUSTER) ? CLUSTER + variant(run) : name;
+        if (!run.has("network")) {
+            return command;
+        }
+        String emulated = run.path("network").asString() + " " + command;
+        if (Scenario.of(emulated).isEmpty()) {
+            throw new IllegalArgumentException(
+                    file + " measures '" + emulated + "', for which the page has no section");
+        }
+        return emulated;
     }
 
     /** The words that distinguish the runs of {@code cluster}, so that each can be replaced alone. */

@@ -5,8 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The measurements other than commit rates that the page shows. */
+/** The measurements other than commit rates on loopback that the page shows. */
 enum Scenario {
+    ZONES("zones cluster", "Across zones", Run.REQUEST_FIGURES),
+    ZONES_TLS("zones cluster tls", "Across zones with TLS", Run.REQUEST_FIGURES),
+    REGIONS("regions cluster", "Across regions", Run.REQUEST_FIGURES),
+    THIN_LINK("thin snapshot", "A snapshot at 4 Mbit/s", Run.TRANSFER_FIGURES),
+    LONG_LINK("long snapshot", "A snapshot at 400 Mbit/s and 150 ms", Run.TRANSFER_FIGURES),
     COLD_START(
             "cold-start",
             "Cold start",
@@ -24,7 +29,7 @@ enum Scenario {
                     "% of time all ready")),
     SLOW_LEADER("overload slow-leader", "One slow leader", List.of(Run.USEFUL, "seconds to full service", "elections")),
     READS("reads", "Reads at the leader", List.of("reads/s", Run.P50, Run.P99)),
-    FAILOVER("failover", "`kill -9` of the leader", List.of("first commit ms")),
+    FAILOVER("failover", "Failure of the leader", List.of("first commit ms")),
     RESTART("restart", "Restart of all nodes", List.of("first commit ms")),
     IDLE_HOSTS("groups idle", "Idle host", List.of("heap KiB/replica", "live heap MiB", "% of a core", "Java threads")),
     GROUP_CREATION("groups creation", "Creation of all groups", List.of("all have leaders ms", "all created ms")),
@@ -62,7 +67,7 @@ enum Scenario {
         this.figures = figures;
     }
 
-    /** The scenario that a command measures; a part of {@code groups} follows that name. */
+    /** The scenario that a command measures; a part of {@code groups} follows that name, and a network precedes it. */
     static Optional<Scenario> of(String command) {
         return Stream.of(values())
                 .filter(known -> known.command.equals(command))
@@ -76,7 +81,10 @@ enum Scenario {
 
     /** Whether the page gives it a heading, and a column for each subject. */
     boolean hasOwnSection() {
-        return this == COLD_START || this == BURST || this == SLOW_LEADER;
+        return switch (this) {
+            case ZONES, ZONES_TLS, REGIONS, THIN_LINK, LONG_LINK, COLD_START, BURST, SLOW_LEADER -> true;
+            default -> false;
+        };
     }
 
     String title() {

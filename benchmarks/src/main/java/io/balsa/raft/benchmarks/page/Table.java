@@ -22,8 +22,10 @@ final class Table {
         for (String setting : run.settings()) {
             for (String figure : figures) {
                 boolean main = figure.equals(figures.get(0));
-                table.append(line(
-                        List.of(main ? setting : "", figure), cells(run, setting, row -> withRatio(run, row, figure))));
+                List<String> cells = cells(run, setting, row -> withRatio(run, row, figure));
+                if (!cells.stream().allMatch(String::isEmpty)) {
+                    table.append(line(List.of(main ? setting : "", figure), cells));
+                }
                 if (main) {
                     table.append(line(List.of("", "range of rounds"), cells(run, setting, Table::rounds)));
                 }
@@ -39,7 +41,9 @@ final class Table {
     }
 
     private static String withRatio(Run run, Run.Row row, String figure) {
-        String ratio = row.subject().equals(run.baseline()) ? "" : ratio(run.ratio(row, run.baseline(), figure));
+        String ratio = row.subject().equals(run.baseline()) || figure.equals(Run.RESENT)
+                ? ""
+                : ratio(run.ratio(row, run.baseline(), figure));
         return significant(row.value(figure)) + (ratio.isEmpty() ? "" : " (" + ratio + ")");
     }
 

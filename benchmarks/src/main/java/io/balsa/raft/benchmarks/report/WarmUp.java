@@ -44,7 +44,7 @@ public final class WarmUp {
 
     /** Runs the loads in turn, each at least once, and prints how it ended. */
     public void run(String subject, List<Load> loads) throws IOException, InterruptedException {
-        if (limitSeconds == 0) {
+        if (limitSeconds == 0 || loads.isEmpty()) {
             return;
         }
         double turnSeconds = Math.max(MIN_TURN_SECONDS, Math.min(TURN_SECONDS, limitSeconds / loads.size()));

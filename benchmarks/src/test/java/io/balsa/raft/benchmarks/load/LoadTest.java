@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -144,6 +145,19 @@ final class LoadTest {
 
         assertThat(loop.hasFailed()).isTrue();
         assertThatThrownBy(loop::stop).isInstanceOf(IllegalStateException.class).hasMessageContaining("refused");
+    }
+
+    @Test
+    @DisplayName("with Poisson arrivals has exponential gaps at the given rate")
+    void poisson() {
+        double[] gaps = DoubleStream.generate(OpenLoop.poissonGapNanos(1000))
+                .limit(100_000)
+                .toArray();
+
+        assertThat(DoubleStream.of(gaps).average().orElseThrow()).isBetween(0.98e6, 1.02e6);
+        assertThat(DoubleStream.of(gaps).filter(gap -> gap > 1e6).count())
+                .as("one in e exceeds the mean")
+                .isBetween(36_000L, 37_600L);
     }
 
     @Test

@@ -143,6 +143,7 @@ final class PageTest {
     @DisplayName("refuses results that it would misrepresent")
     @CsvSource({
         "'\"0 us', '\"1000 us', --sync-delay",
+        "'\"sync delay', '\"network', no section",
         "256, 16, --payload",
         "ratiosTo, x, baseline",
         "async, blocking, async load",
@@ -314,6 +315,22 @@ final class PageTest {
                         "| rate 1,000 | useful commits/s | 0 |",
                         "### One slow leader");
         assertThat(docs.resolve(Chart.OVERLOAD_FILE)).content().contains("points='138,70 840,360'");
+        assertCurrent(docs);
+    }
+
+    @Test
+    @DisplayName("shows a run on an emulated network beside the one on loopback")
+    void network() throws IOException {
+        assertThat(page(file(RESULT))).isZero();
+        String zones = RESULT.replace("\"work\"", "\"network\": \"zones\", \"work\"")
+                .replace("\"CPU calibration ms\"", "\"p50 us\": 900, \"CPU calibration ms\"");
+
+        assertThat(page("--add", file(zones))).isZero();
+
+        assertThat(Files.readString(docs.resolve("performance.md")))
+                .containsSubsequence(
+                        "### Small commands in plaintext", "### Across zones", "| p50 us | 900 | 1,230 (1.37) |")
+                .doesNotContain("reads/s");
         assertCurrent(docs);
     }
 

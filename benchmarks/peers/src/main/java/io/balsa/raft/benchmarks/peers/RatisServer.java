@@ -1,5 +1,6 @@
 package io.balsa.raft.benchmarks.peers;
 
+import io.balsa.raft.benchmarks.cluster.Network;
 import io.balsa.raft.benchmarks.node.Server;
 import io.balsa.raft.benchmarks.node.ServerSetup;
 import java.io.IOException;
@@ -94,6 +95,14 @@ final class RatisServer implements Server {
         // Balsa's election timeout: the default of 150 ms is too short for saturated cores.
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.ONE_SECOND);
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(2, TimeUnit.SECONDS));
+        Network.current().ifPresent(network -> {
+            // By default, each append waits for the one before it, which multiplies the latency on a slow disk.
+            RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
+            if (network.profile().startsWith("regions")) {
+                // The default of 8 does not cover a long round trip.
+                GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 128);
+            }
+        });
         return properties;
     }
 

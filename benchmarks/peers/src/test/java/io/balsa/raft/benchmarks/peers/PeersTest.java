@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -71,7 +72,7 @@ final class PeersTest {
         "balsa-growing-tls, false",
         "sofa-jraft, true"
     })
-    @DisplayName("writes readable commands to its sockets only without TLS")
+    @DisplayName("writes readable commands to its sockets only without TLS, and turns Nagle's algorithm off")
     void encryption(String subject, boolean readable) throws IOException, InterruptedException {
         Path trace = dir.resolve("trace");
         List<String> strace = List.of(
@@ -82,7 +83,7 @@ final class PeersTest {
                 "--seccomp-bpf",
                 "--string-limit=1024",
                 "--output=" + trace,
-                "--trace=write,writev,sendto,sendmsg");
+                "--trace=write,writev,sendto,sendmsg,setsockopt");
 
         run(strace, "cluster --load async:1 --subjects " + subject);
 
@@ -96,6 +97,13 @@ final class PeersTest {
         assertThat(sent.stream().anyMatch(call -> call.contains('"' + TLS_RECORD_START)))
                 .as("a TLS record")
                 .isEqualTo(!readable);
+        assertThat(sent.stream()
+                        .collect(Collectors.groupingBy(call -> call.replaceFirst(".*?(<socket:\\[\\d+).*", "$1")))
+                        .values())
+                .filteredOn(calls ->
+                        calls.stream().anyMatch(call -> call.contains(readable ? COMMAND_START : TLS_RECORD_START)))
+                .as("the calls on each socket")
+                .allMatch(calls -> calls.stream().anyMatch(call -> call.contains("TCP_NODELAY, [1]")));
     }
 
     /** Delays every sync, and records syncs and listening addresses. */
