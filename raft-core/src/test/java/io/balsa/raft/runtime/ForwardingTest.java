@@ -173,6 +173,21 @@ class ForwardingTest {
     }
 
     @Test
+    @DisplayName("may take longer if it is large, but not for ever")
+    void largeCommand() {
+        try (SteppedCluster large = new SteppedCluster(
+                3, SteppedNode.config().forwardProposals(true).build())) {
+            large.loses = ForwardedProposal.class::isInstance;
+            CompletableFuture<Applied> done = large.propose(large.follower(), "x".repeat(512 << 10));
+
+            large.advance(Duration.ofMillis(5900));
+            assertThat(done).isNotDone();
+            large.advance(Duration.ofMillis(100));
+            assertUnknown(done);
+        }
+    }
+
+    @Test
     @DisplayName("has an unknown outcome when the leader is lost meanwhile")
     void leaderIsLost() {
         cluster.loses = ForwardedProposal.class::isInstance;

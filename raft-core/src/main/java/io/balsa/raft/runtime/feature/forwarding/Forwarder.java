@@ -43,6 +43,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
  */
 public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
 
+    /** For this many bytes in flight, a reply may take one more timeout. On a thin link, the bytes travel to the leader and back. */
+    private static final int BYTES_PER_TIMEOUT = 256 << 10;
+
     private final RaftCore core;
     private final NodeId self;
     private final long incarnation;
@@ -285,7 +288,8 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
 
     private long giveUpNanos() {
         long nanos = waiting.firstEntry().getValue().giveUpNanos;
-        return nanos - patientUntilNanos < 0 ? patientUntilNanos : nanos;
+        long travelNanos = inFlight.used() / BYTES_PER_TIMEOUT * timeoutNanos;
+        return (nanos - patientUntilNanos < 0 ? patientUntilNanos : nanos) + travelNanos;
     }
 
     @Override
