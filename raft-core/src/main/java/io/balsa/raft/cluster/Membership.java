@@ -245,7 +245,7 @@ public record Membership(
         }
         byte[] address = new byte[length];
         in.get(address);
-        return new String(address, StandardCharsets.UTF_8);
+        return new String(address, StandardCharsets.UTF_8).intern(); // a host's groups name the same few addresses
     }
 
     private static void addIf(boolean hasRole, SortedSet<NodeId> set, NodeId id) {

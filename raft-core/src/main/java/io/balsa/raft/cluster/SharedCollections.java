@@ -1,5 +1,6 @@
 package io.balsa.raft.cluster;
 
+import io.balsa.raft.compact.SmallMap;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -46,7 +47,7 @@ final class SharedCollections {
         if (known == null || !known.equals(members)) {
             SortedMap<NodeId, Member> copy = new TreeMap<>();
             copy.putAll(members);
-            known = Collections.unmodifiableSortedMap(copy);
+            known = Collections.unmodifiableSortedMap(SmallMap.copyOf(copy));
             MAPS.set(slot, known);
         }
         return known;

@@ -19,6 +19,10 @@ public record Bootstrapping(boolean marked, boolean automatic, FirstEntry firstE
     public static final Bootstrapping PLAIN =
             new Bootstrapping(false, true, new FirstEntry(new byte[0], Collections.emptySortedMap()));
 
+    Bootstrapping with(FirstEntry entry) {
+        return new Bootstrapping(marked, automatic, entry);
+    }
+
     /**
      * The no-op with which a log begins.
      *

@@ -21,7 +21,7 @@ final class MembershipHistory {
     record IndexedMembership(long index, Membership membership) {}
 
     private final List<IndexedMembership> memberships =
-            new ArrayList<>(); // the first is committed, and is never dropped
+            new ArrayList<>(2); // the first is committed, and is never dropped
     private final List<NodeId> formerMembers = new ArrayList<>(); // only in dropped memberships; oldest first
 
     private Membership latest; // the last membership, cached because every step reads it

@@ -30,8 +30,7 @@ public final class RaftCore implements Input.Handler {
 
     private final NodeId self;
     private final long storeId;
-    private final Bootstrapping bootstrapping;
-    private Bootstrapping.FirstEntry firstEntry;
+    private Bootstrapping bootstrapping;
     private CoreSettings settings;
     private final RandomGenerator random;
     private final RaftLog log;
@@ -65,7 +64,6 @@ public final class RaftCore implements Input.Handler {
             long nowNanos,
             Bootstrapping bootstrapping) {
         this.bootstrapping = bootstrapping;
-        firstEntry = bootstrapping.firstEntry();
         this.self = self;
         this.settings = settings;
         this.random = random;
@@ -366,6 +364,7 @@ public final class RaftCore implements Input.Handler {
     public void onFromHost(Input.FromHost input) {
         if (input instanceof Input.Quiesced) {
             quiescent = true;
+            forgetFirstEntry();
         } else if (input instanceof Input.Resumed resumed) {
             quiescent = false;
             resumed.silentNanos().forEach((peer, silence) -> role.onHostContact(peer, nowNanos - silence));
@@ -377,6 +376,15 @@ public final class RaftCore implements Input.Handler {
             crowded = host.crowded();
         } else if (input instanceof Input.SpaceNeeded) {
             snapshots.dropTrailing();
+        }
+    }
+
+    /** Frees the first entry once a membership entry is committed, because no later no-op repeats its payload. */
+    private void forgetFirstEntry() {
+        if (firstEntry().payload().length > 0
+                && log.membershipIndex() > 0
+                && log.membershipIndex() <= log.commitIndex()) {
+            bootstrapping = bootstrapping.with(Bootstrapping.PLAIN.firstEntry());
         }
     }
 
@@ -489,7 +497,7 @@ public final class RaftCore implements Input.Handler {
     @Override
     public void onFirstEntryChosen(Input.FirstEntryChosen input) {
         if (log.lastIndex() == 0) {
-            firstEntry = input.entry();
+            bootstrapping = bootstrapping.with(input.entry());
             if (input.campaign() && candidacy.mayBootstrapOnRequest()) {
                 becomeCandidate(/* transfer= */ true);
             }
@@ -586,11 +594,13 @@ public final class RaftCore implements Input.Handler {
      * same inference, so the payload is omitted once entry 1 has committed and the log has a membership entry.
      */
     byte[] noOpPayload() {
-        return log.commitIndex() == 0 || log.membershipIndex() == 0 ? firstEntry.payload() : new byte[0];
+        return log.commitIndex() == 0 || log.membershipIndex() == 0
+                ? firstEntry().payload()
+                : new byte[0];
     }
 
     Bootstrapping.FirstEntry firstEntry() {
-        return firstEntry;
+        return bootstrapping.firstEntry();
     }
 
     boolean bootstrapsAutomatically() {

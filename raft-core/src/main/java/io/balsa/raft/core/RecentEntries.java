@@ -15,7 +15,7 @@ final class RecentEntries {
     private static final EntryRun VACANT = EntryRun.of(1, 1, EntryKind.NO_OP, List.of(new byte[0]));
 
     private final long maxBytes;
-    private final List<EntryRun> runs = new ArrayList<>();
+    private final List<EntryRun> runs = new ArrayList<>(2);
     private int head; // the slots before it are vacant
     private long bytes;
 

@@ -124,9 +124,8 @@ record Bootstrap(StoredState state, boolean marked, long evidence) {
     }
 
     /** The initial membership to store, with this history id as the evidence. An id of 0 means no evidence. */
-    Membership withEvidence(long historyId) {
-        NodeIdentity self = state.identity();
-        return StoreMark.with(state.initialMembership(), self.node(), historyId == 0 ? self.storeId() : historyId);
+    static Membership withEvidence(Membership initial, NodeIdentity self, long historyId) {
+        return StoreMark.with(initial, self.node(), historyId == 0 ? self.storeId() : historyId);
     }
 
     /**

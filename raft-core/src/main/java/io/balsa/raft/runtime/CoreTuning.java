@@ -9,14 +9,20 @@ import io.balsa.raft.core.SendWindow;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /** Derives the core's settings from {@link RaftConfig}. */
 final class CoreTuning {
 
+    /** The replicas of a host have equal settings, and so share one copy. */
+    private static final AtomicReference<@Nullable CoreSettings> LAST_HOSTED = new AtomicReference<>();
+
     private CoreTuning() {}
 
     static CoreSettings of(RaftConfig config, boolean hosted, Transport transport) {
-        return new CoreSettings(
+        CoreSettings settings = new CoreSettings(
                 config.electionTimeout().toNanos(),
                 config.heartbeatInterval().toNanos(),
                 config.preVote(),
@@ -26,6 +32,9 @@ final class CoreTuning {
                 config.maxPendingBytes(),
                 share(config.logCacheBytes(), config, hosted),
                 options(config, hosted, transport));
+        return hosted
+                ? Objects.requireNonNull(LAST_HOSTED.updateAndGet(last -> settings.equals(last) ? last : settings))
+                : settings;
     }
 
     /** The in-flight limits per follower. */

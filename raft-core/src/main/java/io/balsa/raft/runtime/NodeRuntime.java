@@ -104,7 +104,6 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
     private final CommandCheck commandCheck;
     private final LeadershipNotifier leadership;
     private final FlightRecorderProbe recorder;
-    private final ClientDirectory clients;
     private final Placement placement;
     private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
     private final StateMeter stateMeter;
@@ -127,7 +126,7 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
         this.meter = new Meter(seams.clock());
         this.eventProbe = new EventProbe(parts.events(), seams.clock());
         this.commandCheck = new CommandCheck(parts);
-        this.clients = new ClientDirectory(
+        Supplier<ClientDirectory> clients = () -> new ClientDirectory(
                 parts.self(),
                 parts.transport(),
                 () -> state == State.RUNNING && !hasStopped()
@@ -779,7 +778,7 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
                     stopped.getMessage() + (stopped.getCause() == null ? "" : ": " + stopped.getCause()));
         }
         List<RaftHealth.Problem> known = new ArrayList<>(node.replica.problems());
-        known.addAll(clients.problems());
+        known.addAll(placement.clientProblems());
         stateMeter.heapProblem(Runtime.getRuntime().maxMemory()).ifPresent(known::add);
         return node.healthCheck(status()).judge(queues(), members(), divergences(), known, placement.stall());
     }

@@ -2,13 +2,16 @@ package io.balsa.raft.runtime;
 
 import io.balsa.raft.ClientAddresses;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Readiness;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.transport.Transport;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Everything that differs between a standalone node and one of the many replicas of a host. Thread-safe. */
 sealed interface Placement {
@@ -16,10 +19,10 @@ sealed interface Placement {
     /**
      * The placement of a hosted replica if {@code hosting} is present, and otherwise that of a standalone node.
      *
-     * @param clients the node's own directory of client addresses, which only a standalone node uses
+     * @param clients creates the node's own directory of client addresses, which only a standalone node uses
      */
-    static Placement of(NodeParts parts, Optional<Hosting> hosting, ClientDirectory clients) {
-        return hosting.<Placement>map(Hosted::new).orElseGet(() -> new Standalone(parts.config(), clients));
+    static Placement of(NodeParts parts, Optional<Hosting> hosting, Supplier<ClientDirectory> clients) {
+        return hosting.<Placement>map(Hosted::new).orElseGet(() -> new Standalone(parts.config(), clients.get()));
     }
 
     /** Whether other groups use the same threads, transport and settings. */
@@ -50,6 +53,11 @@ sealed interface Placement {
     Optional<Duration> quiescentContact(NodeId peer);
 
     ClientAddresses clientAddresses();
+
+    /** The failing tasks that client-facing servers have reported to this node. A host reports its own. */
+    default List<RaftHealth.Problem> clientProblems() {
+        return List.of();
+    }
 
     /** The receiver to give to the transport. */
     Transport.Receiver receiverFor(RunningNode node);
@@ -100,6 +108,11 @@ sealed interface Placement {
         @Override
         public Transport.Receiver receiverFor(RunningNode node) {
             return clientAddresses.inFrontOf(node);
+        }
+
+        @Override
+        public List<RaftHealth.Problem> clientProblems() {
+            return clientAddresses.problems();
         }
     }
 

@@ -343,12 +343,12 @@ final class ReplicaAssembly {
         int library = replicated.time().isUsed() ? Math.min(LibraryFeature.LOG_TIME.level(), levels.maxLibrary()) : 1;
         Levels initial = new Levels(Math.max(lowest.library(), library), lowest.application());
         StoredState state = bootstrap.state();
+        Membership membership = state.initialMembership(); // the lambda must not keep the whole recovered state
         return new BootstrapGuard.Setup(
-                new FirstEntries(
-                        GroupState.first(state, levels, initial),
-                        identity,
-                        state.initialMembership().voters()),
-                new Evidence(bootstrap.evidence(), id -> log.replaceInitialMembership(bootstrap.withEvidence(id))),
+                new FirstEntries(GroupState.first(state, levels, initial), identity, membership.voters()),
+                new Evidence(
+                        bootstrap.evidence(),
+                        id -> log.replaceInitialMembership(Bootstrap.withEvidence(membership, identity, id))),
                 parts.options().explicitBootstrap());
     }
 

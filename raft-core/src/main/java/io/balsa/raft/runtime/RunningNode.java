@@ -13,6 +13,7 @@ import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.MalformedMessageException;
@@ -42,10 +43,9 @@ import io.balsa.raft.transport.Transport;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -61,7 +61,7 @@ public final class RunningNode implements Transport.Receiver {
 
     private final NodeParts parts;
     private final Placement placement;
-    private final Set<Agent> endedAgents = new CopyOnWriteArraySet<>();
+    private final Map<String, Agent> endedAgents = new SmallMap<>();
     private volatile boolean agentsStarted;
 
     /** Opens the storage and any database, and wires the agents. {@code identity} has the store id for a new store. */
@@ -119,8 +119,8 @@ public final class RunningNode implements Transport.Receiver {
      * database that a thread still uses can crash the JVM.
      */
     private void closeDatabaseAfter(Agent ended) {
-        endedAgents.add(ended);
-        if (endedAgents.contains(replica.apply) && endedAgents.contains(replica.snapshots)) {
+        endedAgents.put(ended.name(), ended);
+        if (endedAgents.values().containsAll(List.of(replica.apply, replica.snapshots))) {
             replica.database.ifPresent(Database::close);
         }
     }

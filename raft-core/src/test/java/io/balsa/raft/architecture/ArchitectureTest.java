@@ -72,9 +72,10 @@ final class ArchitectureTest {
 
     /** Allowed imports. A package that is missing here fails {@link #EVERY_PACKAGE_IS_LISTED}. */
     private static final Map<String, Set<String>> MAY_SEE = Map.ofEntries(
-            Map.entry("cluster", Set.of()),
+            Map.entry("cluster", Set.of("compact")),
             Map.entry("text", Set.of()),
             Map.entry("async", Set.of()),
+            Map.entry("compact", Set.of()),
             Map.entry("event", Set.of("cluster", "text")),
             Map.entry("metrics", Set.of("cluster")),
             Map.entry("storage", Set.of("cluster")),
@@ -93,6 +94,7 @@ final class ArchitectureTest {
                     "runtime",
                     Set.of(
                             "async",
+                            "compact",
                             "cluster",
                             "event",
                             "metrics",
@@ -269,6 +271,9 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule ASYNC = importsOnlyAllowed("async");
+
+    @ArchTest
+    static final ArchRule COMPACT = importsOnlyAllowed("compact");
 
     @ArchTest
     static final ArchRule TEXT = importsOnlyAllowed("text");

@@ -3,7 +3,9 @@ package io.balsa.raft.runtime.agent;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Base class of the node's agents: wake-ups, progress tracking and the stop callback. */
@@ -14,7 +16,7 @@ public abstract class AbstractAgent implements Agent {
     private final String name;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile AgentScheduler.@Nullable Handle handle;
-    private volatile Runnable whenEnded = () -> {};
+    private volatile Consumer<Agent> whenEnded = agent -> {};
     private long progress; // odd within a duty cycle; only the agent's thread writes it
 
     public AbstractAgent(String name) {
@@ -64,6 +66,11 @@ public abstract class AbstractAgent implements Agent {
         handle.wake();
     }
 
+    /** Empty until the agent is started. */
+    final Optional<AgentScheduler.Handle> handle() {
+        return Optional.ofNullable(handle);
+    }
+
     /** Signals queued work. Called by any thread. */
     public final void wake() {
         AgentScheduler.Handle runner = handle;
@@ -81,7 +88,7 @@ public abstract class AbstractAgent implements Agent {
     }
 
     /** Sets the stop callback. Call before the agent starts. */
-    final void whenEnded(Runnable action) {
+    final void whenEnded(Consumer<Agent> action) {
         whenEnded = action;
     }
 
@@ -91,7 +98,7 @@ public abstract class AbstractAgent implements Agent {
             end();
         } finally {
             try {
-                whenEnded.run();
+                whenEnded.accept(this);
             } finally {
                 ended.complete(null);
             }

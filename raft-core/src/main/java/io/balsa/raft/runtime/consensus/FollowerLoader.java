@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.consensus;
 
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.compact.SmallSet;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Load;
 import io.balsa.raft.core.RaftCore;
@@ -12,6 +13,7 @@ import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -26,7 +28,7 @@ public final class FollowerLoader {
     private final Consumer<Input> consensus;
     private final Optional<Hosting> hosting;
     /** The followers for which a slot for a snapshot transfer was requested from the host. */
-    private final SortedSet<NodeId> transfers = new TreeSet<>();
+    private final Set<NodeId> transfers = new SmallSet<>();
 
     private volatile long baseIndex;
 

@@ -12,7 +12,6 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.agent.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +49,6 @@ public final class MemberPublisher {
     private final NodeId self;
     private final Clock clock;
     private final long intervalNanos;
-    private final Map<NodeId, Member> former = new LinkedHashMap<>(); // in removal order
     private volatile View view;
     private volatile List<NodeId> missingVoters = List.of();
 
@@ -59,7 +57,7 @@ public final class MemberPublisher {
         this.self = core.self();
         this.clock = clock;
         this.intervalNanos = intervalNanos;
-        this.view = capture(core);
+        this.view = capture(core, List.of());
     }
 
     /** Publishes if the view has changed or is too old, and returns whether it did. */
@@ -77,15 +75,17 @@ public final class MemberPublisher {
         if (same && clock.nanoTime() - last.nanos < intervalNanos) {
             return false;
         }
-        if (last.membership != core.membership()) {
-            former.putAll(last.membership.members());
-            former.keySet().removeAll(core.membership().members().keySet());
-            former.keySet()
-                    .removeAll(
-                            List.copyOf(former.keySet()).subList(0, Math.max(0, former.size() - MAX_FORMER_MEMBERS)));
-        }
-        view = capture(core);
+        view = capture(
+                core, last.membership == core.membership() ? last.former : formerMembers(last, core.membership()));
         return true;
+    }
+
+    /** The latest members that have left, in removal order. */
+    private static List<Member> formerMembers(View last, Membership current) {
+        List<Member> all = new ArrayList<>(last.former);
+        all.addAll(last.membership.members().values());
+        all.removeIf(member -> current.contains(member.id()));
+        return List.copyOf(all.subList(Math.max(0, all.size() - MAX_FORMER_MEMBERS), all.size()));
     }
 
     /** Publishes the followers' progress now. Other changes are left to {@link #publish}. */
@@ -122,7 +122,7 @@ public final class MemberPublisher {
         return core.membershipIndex() <= core.commitIndex();
     }
 
-    private View capture(RaftCore core) {
+    private View capture(RaftCore core, List<Member> former) {
         return new View(
                 core.membership(),
                 core.storeOf(self),
@@ -131,7 +131,7 @@ public final class MemberPublisher {
                 isCommitted(core),
                 core.lastIndex(),
                 core.followers(),
-                former.isEmpty() ? List.of() : List.copyOf(former.values()),
+                former,
                 clock.nanoTime());
     }
 

@@ -4,6 +4,7 @@ import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.core.PeerProgress;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.storage.LogEntry;
@@ -12,6 +13,7 @@ import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -30,7 +32,7 @@ public final class Peers {
     private final Transport transport;
     private final Membership given;
     private final UnaryOperator<Member> overrides;
-    private final NavigableMap<NodeId, Member> known = new TreeMap<>(); // current and recent peers
+    private final Map<NodeId, Member> known = new SmallMap<>(); // current and recent peers
     private Membership membership;
     private Optional<Member> own; // this server's entry in the latest membership that contained this server
     private Optional<Member> configured = Optional.empty(); // a self-managed server knows its own address

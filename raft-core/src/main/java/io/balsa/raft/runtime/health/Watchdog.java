@@ -29,7 +29,9 @@ public final class Watchdog {
     /** Admin requests are numbered from 1, so no future waits for this one. */
     public static final long OWN_REQUEST = 0;
 
-    private record Sample(long position, long nanos) {}
+    private record Sample(long position, long nanos) {
+        static final Sample IDLE = new Sample(0, 0);
+    }
 
     private final NodeParts parts;
     private final Clock clock;
@@ -193,7 +195,7 @@ public final class Watchdog {
     private final class Watched {
         private final AbstractAgent agent;
         private final String suspects;
-        private volatile Sample first = new Sample(0, 0); // at the agent's current position
+        private volatile Sample first = Sample.IDLE; // at the busy agent's current position
         private volatile boolean stalled; // at the last look
 
         Watched(AbstractAgent agent, String suspects) {
@@ -204,7 +206,7 @@ public final class Watchdog {
         void sample(long nowNanos) {
             long position = agent.progress();
             if (position != first.position) {
-                first = new Sample(position, nowNanos);
+                first = agent.isBusyAt(position) ? new Sample(position, nowNanos) : Sample.IDLE;
             }
         }
 
@@ -218,7 +220,7 @@ public final class Watchdog {
         }
 
         String sentence(long nowNanos) {
-            return describe(agent.name(), nowNanos - first.nanos, suspects);
+            return describe(agent.name(), busyNanos(nowNanos), suspects);
         }
 
         void report(long nowNanos) {

@@ -37,6 +37,7 @@ final class HostedGroup implements Hosting {
     private final Budgets budgets;
     private final AtomicBoolean awake = new AtomicBoolean();
     private final AtomicInteger runningAgents = new AtomicInteger();
+    private @Nullable Lifecycle lifecycle; // shared by the agents, which one thread starts
     private volatile Runnable wake = () -> {};
     private volatile @Nullable AgentPool ownPool;
     private volatile @Nullable AgentGroup ownThread;
@@ -102,7 +103,10 @@ final class HostedGroup implements Hosting {
             ownThread = thread;
         }
         runningAgents.incrementAndGet();
-        PooledAgent handle = pool.add(agent, new Lifecycle(onFailure));
+        if (lifecycle == null || !lifecycle.replica.equals(onFailure)) {
+            lifecycle = new Lifecycle(onFailure);
+        }
+        PooledAgent handle = pool.add(agent, lifecycle);
         if (agent.name().equals("consensus")) {
 
             countAwake(true);

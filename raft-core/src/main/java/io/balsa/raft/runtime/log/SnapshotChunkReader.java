@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.log;
 
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.core.Load;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -9,10 +10,9 @@ import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /** Reads snapshot chunks on the load thread. A snapshot stays open during its transfer, even if superseded. */
@@ -20,7 +20,7 @@ final class SnapshotChunkReader {
 
     private final Storage storage;
     private final BiConsumer<SnapshotInfo, StorageException> onFailure;
-    private final SortedMap<NodeId, SnapshotSource> open = new TreeMap<>();
+    private final Map<NodeId, SnapshotSource> open = new SmallMap<>();
 
     SnapshotChunkReader(Storage storage, BiConsumer<SnapshotInfo, StorageException> onFailure) {
         this.storage = storage;

@@ -25,10 +25,11 @@ public final class CommandCheck {
     public CommandCheck(NodeParts parts) {
         maxCommandBytes = parts.config().maxCommandBytes();
         timed = parts.stateMachine() instanceof TimedStateMachine machine ? machine : null;
-        validators = new ArrayList<>(parts.options().validators());
+        List<CommandValidator> all = new ArrayList<>(parts.options().validators());
         if (parts.stateMachine() instanceof CommandValidator own) {
-            validators.add(own);
+            all.add(own);
         }
+        validators = List.copyOf(all);
     }
 
     /**

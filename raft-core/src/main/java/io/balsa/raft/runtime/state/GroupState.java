@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.state;
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.session.SessionScope;
 import io.balsa.raft.storage.EntryKind;
@@ -198,7 +199,8 @@ public record GroupState(
      */
     public Optional<GroupState> after(EntryRun run, long index, long previousTerm) {
         if (isActivation(run, index)) {
-            return Optional.of(decode(run.payload(index)));
+            GroupState next = decode(run.payload(index));
+            return Optional.of(next.enrolled.equals(enrolled) ? next.withEnrolled(enrolled) : next); // keeps one copy
         }
         if (run.kind() == EntryKind.NO_OP && run.payload(index).hasRemaining()) {
             GroupState first = decode(run.payload(index));
@@ -255,7 +257,7 @@ public record GroupState(
                     levels,
                     history,
                     stage == CONFIRMED,
-                    enrolled,
+                    SmallMap.copyOf(enrolled),
                     stage == INITIAL,
                     (flags & PAUSED) != 0,
                     marked || (flags & PINNED) != 0,

@@ -48,7 +48,7 @@ public final class ReplicatedState {
     private final SessionLimits sessionLimits;
     private final LogTime time;
     private final Failures failures = new Failures();
-    private SessionTable sessions;
+    private @Nullable SessionTable sessions; // null until it is used
     private GroupState group = GroupState.BASELINE;
     private long lastTerm;
     private long lastExecuted; // the last entry that called the state machine for a result, outside a batch
@@ -62,7 +62,6 @@ public final class ReplicatedState {
     public ReplicatedState(
             StateMachine stateMachine, ResultHashes hashes, SupportedLevels supported, SessionLimits sessionLimits) {
         this.sessionLimits = sessionLimits;
-        sessions = new SessionTable(sessionLimits);
         this.supported = supported;
         this.stateMachine = stateMachine;
         this.hashes = hashes;
@@ -112,7 +111,7 @@ public final class ReplicatedState {
         }
         if (group.sessionScope().bindsSessions()
                 && next.history().id() != group.history().id()) {
-            sessions.endAll();
+            sessions().endAll();
         }
         int from = group.levels().application();
         setGroup(next);
@@ -165,12 +164,13 @@ public final class ReplicatedState {
                 && LibraryFeature.LOG_TIME.isActiveAt(group.levels().library())) {
             return advance(index, TimeEntry.elapsedMillis(run, index));
         }
-        SessionAnswer answer = sessions.apply(
-                group.sessionScope(),
-                index,
-                run.term(),
-                run.payload(index),
-                bytes -> apply(new Command(index, run.term(), time.now(), bytes)));
+        SessionAnswer answer = sessions()
+                .apply(
+                        group.sessionScope(),
+                        index,
+                        run.term(),
+                        run.payload(index),
+                        bytes -> apply(new Command(index, run.term(), time.now(), bytes)));
         checkSessions();
         if (answer instanceof SessionAnswer.Failed failed) {
             failures.onSessionFailure(index, failed.code());
@@ -208,7 +208,9 @@ public final class ReplicatedState {
     }
 
     private void checkSessions() {
-        boolean full = sessions.isNearlyFull() && !group.sessionScope().reclaimsResults();
+        boolean full = sessions != null
+                && sessions.isNearlyFull()
+                && !group.sessionScope().reclaimsResults();
         if (full != sessionsFull) {
             sessionsFull = full;
         }
@@ -328,6 +330,9 @@ public final class ReplicatedState {
     }
 
     public SessionTable sessions() {
+        if (sessions == null) {
+            sessions = new SessionTable(sessionLimits);
+        }
         return sessions;
     }
 
@@ -348,13 +353,13 @@ public final class ReplicatedState {
     }
 
     private void onSessionsLoaded() {
-        sessions.limitTo(sessionLimits);
+        sessions().limitTo(sessionLimits);
         checkSessions();
     }
 
     /** Captures the library's sections of a snapshot; must be fast. */
     public List<SnapshotContent.Captured> capture() {
-        SessionSection captured = sessions.capture();
+        SessionSection captured = (sessions == null ? new SessionTable() : sessions).capture();
         List<SnapshotContent.Captured> sections = new ArrayList<>();
         // Releases without feature levels refuse an unknown section, but ignore bytes after the sessions.
         byte[] trailer = group.history().exists() && !group.requiresHistoryIds() ? group.encode() : new byte[0];
@@ -389,7 +394,7 @@ public final class ReplicatedState {
     /** Returns the library's state to what it is before the first entry. */
     public void reset() {
         hashes.reset();
-        sessions = new SessionTable(sessionLimits);
+        sessions = null;
         setGroup(GroupState.BASELINE);
         lastTerm = 0;
         time.jump(0, LogPosition.ZERO);

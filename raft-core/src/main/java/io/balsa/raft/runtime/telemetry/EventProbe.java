@@ -19,6 +19,7 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.time.Duration;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Turns probe calls into events, on the calling agent's thread. Nearly free without listeners. */
 public final class EventProbe implements Probe {
@@ -27,7 +28,7 @@ public final class EventProbe implements Probe {
     private final Clock clock;
     private final RoleEvents roles;
     private final LogEvents log;
-    private final MessageEvents messages;
+    private @Nullable MessageEvents messages; // created for the first listener that wants them
     private boolean begun; // consensus thread only
     private boolean applyIsReported; // apply thread only
     private long applyingSinceNanos; // apply thread only
@@ -40,7 +41,6 @@ public final class EventProbe implements Probe {
         this.clock = clock;
         this.roles = new RoleEvents(emitter, clock);
         this.log = new LogEvents(emitter, clock);
-        this.messages = new MessageEvents(emitter, clock);
     }
 
     /** The node has failed or is closing. Called by any thread. */
@@ -50,6 +50,13 @@ public final class EventProbe implements Probe {
 
     private boolean isDetailed() {
         return emitter.emits(EventLevel.DEBUG);
+    }
+
+    private synchronized MessageEvents messages() {
+        if (messages == null) {
+            messages = new MessageEvents(emitter, clock);
+        }
+        return messages;
     }
 
     private Duration since(long nanos) {
@@ -67,12 +74,12 @@ public final class EventProbe implements Probe {
         }
         if (input instanceof Input.Received received) {
             if (isDetailed()) {
-                messages.onReceived(core, received.message());
+                messages().onReceived(core, received.message());
             }
             roles.onMessage(received.message());
         } else if (input instanceof Input.Unreachable unreachable) {
             if (isDetailed()) {
-                messages.onUnreachable(unreachable.peer());
+                messages().onUnreachable(unreachable.peer());
             }
         } else if (input instanceof Input.DiskSpaceChanged disk && !disk.hasSpace()) {
             emitter.emit(new ProblemEvent.Warning(
@@ -103,14 +110,14 @@ public final class EventProbe implements Probe {
     @Override
     public void onSend(Message message) {
         if (isDetailed()) {
-            messages.onSending(message);
+            messages().onSending(message);
         }
     }
 
     @Override
     public void onSent(Message message) {
         if (isDetailed()) {
-            messages.onSent(message);
+            messages().onSent(message);
         }
     }
 

@@ -6,6 +6,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.RaftCore;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** Collects a node's metrics. Costs a few additions per batch and no allocation per command. */
@@ -66,8 +66,8 @@ public final class Meter implements Probe {
     private final Stopwatch toCommit = new Stopwatch(commitLatency);
     private final Stopwatch toApply = new Stopwatch(applyLatency);
     private final Stopwatch toWrite = new Stopwatch(writeTime);
-    private final Map<NodeId, Asked> asked = new ConcurrentHashMap<>();
-    private final Map<NodeId, Duration> roundTrips = new ConcurrentHashMap<>();
+    private final Map<NodeId, Asked> asked = new SmallMap<>();
+    private final Map<NodeId, Duration> roundTrips = new SmallMap<>();
     private RaftRole role = RaftRole.FOLLOWER; // this field and the next two: consensus agent only
     private Optional<NodeId> leader = Optional.empty();
     private long commitIndex = -1;

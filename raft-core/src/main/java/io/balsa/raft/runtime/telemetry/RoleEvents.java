@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.compact.SmallSet;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
@@ -18,7 +19,6 @@ import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.runtime.agent.Clock;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,7 +36,7 @@ final class RoleEvents {
 
     private final EventEmitter emitter;
     private final Clock clock;
-    private final Set<NodeId> voters = new HashSet<>();
+    private final Set<NodeId> voters = new SmallSet<>();
     private RaftRole role = RaftRole.FOLLOWER;
     private long term;
     private Optional<NodeId> leader = Optional.empty();

@@ -12,10 +12,11 @@ final class Stopwatch {
     private static final int CAPACITY = 4096; // a power of two
     private static final int INITIAL_CAPACITY = 2;
     private static final int FIELDS = 3;
+    private static final long[] EMPTY = {};
     private static final VarHandle CELL = MethodHandles.arrayElementVarHandle(long[].class);
 
     private final Histogram times;
-    private volatile long[] ring = new long[INITIAL_CAPACITY * FIELDS];
+    private volatile long[] ring = EMPTY;
     private volatile long begun; // single writer
     private volatile long ended; // single writer
 
@@ -43,7 +44,7 @@ final class Stopwatch {
         if (next - oldest < slots.length / FIELDS) {
             return slots;
         }
-        long[] grown = new long[2 * slots.length];
+        long[] grown = new long[Math.max(INITIAL_CAPACITY * FIELDS, 2 * slots.length)];
         for (long sequence = oldest; sequence < next; sequence++) {
             for (int field = 0; field < FIELDS; field++) {
                 grown[slotOf(grown, sequence) + field] = slots[slotOf(slots, sequence) + field];
@@ -53,10 +54,10 @@ final class Stopwatch {
         return grown;
     }
 
-    /** Frees a grown ring if nothing is in flight. Called by the thread that begins operations. */
+    /** Frees the ring if nothing is in flight. Called by the thread that begins operations. */
     void shrink() {
-        if (begun == ended && ring.length > INITIAL_CAPACITY * FIELDS) {
-            ring = new long[INITIAL_CAPACITY * FIELDS];
+        if (begun == ended) {
+            ring = EMPTY;
         }
     }
 
@@ -91,6 +92,9 @@ final class Stopwatch {
         long oldest = ended;
         boolean inFlight = oldest < begun;
         long[] slots = ring;
+        if (slots.length == 0) {
+            return 0;
+        }
         long sinceNanos = (long) CELL.getVolatile(slots, slotOf(slots, oldest) + 2);
         return inFlight && oldest == ended ? Math.max(0, nowNanos - sinceNanos) : 0;
     }

@@ -2,10 +2,12 @@ package io.balsa.raft.runtime.feature.divergence;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.runtime.state.HashSpan;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,7 +39,7 @@ public final class DivergenceCheck {
 
     /** The reports of a checkpoint. */
     private static final class Reports {
-        private final NavigableMap<NodeId, Long> hashes = new TreeMap<>();
+        private final Map<NodeId, Long> hashes = new SmallMap<>();
         private boolean isDecided;
     }
 
@@ -55,10 +57,10 @@ public final class DivergenceCheck {
     private final int interval;
     private Membership membership;
     private final NavigableMap<Long, Reports> recentReports = new TreeMap<>();
-    private final NavigableMap<NodeId, DivergedServer> divergedServers = new TreeMap<>();
-    private final NavigableMap<NodeId, Long> equalUpTo = new TreeMap<>();
+    private final Map<NodeId, DivergedServer> divergedServers = new SmallMap<>();
+    private final Map<NodeId, Long> equalUpTo = new SmallMap<>();
     // For a server whose state was replaced, the last checkpoint whose report may still describe the old state.
-    private final NavigableMap<NodeId, Long> replacedAt = new TreeMap<>();
+    private final Map<NodeId, Long> replacedAt = new SmallMap<>();
     private @Nullable NodeId referenceServer;
     private @Nullable HashSpan reference;
     private long discardedUpTo;
@@ -170,8 +172,8 @@ public final class DivergenceCheck {
         return false;
     }
 
-    private @Nullable Long hashOfQuorum(NavigableMap<NodeId, Long> hashes) {
-        Long first = hashes.firstEntry().getValue();
+    private @Nullable Long hashOfQuorum(Map<NodeId, Long> hashes) {
+        Long first = hashes.values().iterator().next();
         if (Collections.frequency(hashes.values(), first) == hashes.size()) {
             return isQuorum(hashes.keySet()) ? first : null;
         }
@@ -190,7 +192,7 @@ public final class DivergenceCheck {
         if (recentReports.isEmpty() || recentReports.lastKey() < index) {
             return false;
         }
-        NavigableMap<NodeId, Long> hashes = recentReports.lastEntry().getValue().hashes;
+        Map<NodeId, Long> hashes = recentReports.lastEntry().getValue().hashes;
         return hashes.size() == membership.members().size() && new TreeSet<>(hashes.values()).size() == 1;
     }
 

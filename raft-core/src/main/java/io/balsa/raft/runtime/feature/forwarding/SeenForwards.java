@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.feature.forwarding;
 
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.message.ForwardId;
 import java.util.BitSet;
 import java.util.Map;
@@ -25,7 +26,7 @@ final class SeenForwards {
     static final int WINDOW = 1024;
     static final int MAX_INCARNATIONS = 1024;
 
-    private final Map<NodeId, Map<Long, Window>> senders = new TreeMap<>();
+    private final Map<NodeId, Map<Long, Window>> senders = new SmallMap<>();
     private int incarnations;
 
     /**

@@ -2,6 +2,8 @@ package io.balsa.raft.runtime.feature.history;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.compact.SmallMap;
+import io.balsa.raft.compact.SmallSet;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.HeartbeatReply;
@@ -21,7 +23,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Decides whether an initial voter with an empty log takes part in a first election (ADR 25). Also collects the store
@@ -46,8 +47,8 @@ public final class BootstrapGuard implements MessageFilter {
     private final Evidence evidence;
     private final boolean explicit;
     private final long patienceNanos;
-    private final Map<NodeId, Long> stores = new TreeMap<>(); // the other members' store ids, as last reported
-    private final Set<NodeId> unreachable = new TreeSet<>();
+    private final Map<NodeId, Long> stores = new SmallMap<>(); // the other members' store ids, as last reported
+    private final Set<NodeId> unreachable = new SmallSet<>();
     private final Map<NodeId, RequestVoteReply> heldVotes = new TreeMap<>();
     private OptionalLong firstHeldNanos = OptionalLong.empty();
     private long requestedTerm; // the term of this node's election for an operator's bootstrap; 0 if there was none
@@ -283,6 +284,9 @@ public final class BootstrapGuard implements MessageFilter {
     /** Steps the first entry and the held votes, once no member is awaited any more. */
     @Override
     public void afterMessages(Cycle cycle) {
+        if (core.commitIndex() > 0 && !stores.isEmpty()) {
+            stores.clear(); // the log never becomes empty again
+        }
         if (heldVotes.isEmpty()) {
             return;
         }

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.feature.history;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.core.Bootstrapping;
 import io.balsa.raft.runtime.state.GroupState;
 import java.util.Collections;
@@ -9,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * Makes the entry with which this node would start a log. The entry holds a new history id, and names the initial voters' stores.
@@ -26,7 +26,7 @@ public record FirstEntries(Optional<GroupState> state, NodeIdentity self, Set<No
         if (state.isEmpty()) {
             return Bootstrapping.PLAIN.firstEntry();
         }
-        SortedMap<NodeId, Long> stores = new TreeMap<>();
+        SortedMap<NodeId, Long> stores = new SmallMap<>();
         for (NodeId voter : voters) {
             stores.put(voter, voter.equals(self.node()) ? self.storeId() : heard.getOrDefault(voter, 0L));
         }

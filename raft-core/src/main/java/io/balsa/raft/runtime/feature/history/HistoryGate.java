@@ -6,6 +6,7 @@ import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Readiness;
@@ -40,7 +41,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -123,7 +123,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     private final NodeLog nodeLog;
     private final long storeId;
     private final long timeoutNanos;
-    private final Map<NodeId, Link> links = new ConcurrentSkipListMap<>();
+    private final Map<NodeId, Link> links = new SmallMap<>();
     private volatile View view;
     private volatile @Nullable Encoded encoded;
     /** Cached from the view, because an endpoint asks for the id with every command. */

@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.feature.quiescence;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.compact.SmallSet;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.AppendEntries;
@@ -43,11 +44,11 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
     private final OverloadGrace grace;
     private final long idleNanos;
     private final long patienceNanos;
-    private final SortedSet<NodeId> agreed = new TreeSet<>(); // the peers that are quiescent with this replica
+    private final Set<NodeId> agreed = new SmallSet<>(); // the peers that are quiescent with this replica
     /** The followers that have not yet acknowledged the offer to quiesce. */
-    private final SortedSet<NodeId> awaited = new TreeSet<>();
+    private final Set<NodeId> awaited = new SmallSet<>();
 
-    private final SortedSet<NodeId> absent = new TreeSet<>();
+    private final Set<NodeId> absent = new SmallSet<>();
     private Map<NodeId, Signal> signals = Map.of();
     private Optional<NodeId> reliedLeader = Optional.empty(); // the leader under which peers may still be quiescent
     private long reliedTerm; // the term of reliedLeader

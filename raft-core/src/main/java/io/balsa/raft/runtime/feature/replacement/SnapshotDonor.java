@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.feature.replacement;
 
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.compact.SmallSet;
 import io.balsa.raft.core.Load;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.ChunkRequest;
@@ -17,7 +18,6 @@ import io.balsa.raft.runtime.consensus.MessageFilter;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.storage.SnapshotInfo;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +34,7 @@ public final class SnapshotDonor implements Duty, MessageFilter {
     private final int chunkBytes;
     private final Runnable wake;
     /** The peers for which a chunk is being loaded; at most one chunk per peer. */
-    private final Set<NodeId> loading = new HashSet<>();
+    private final Set<NodeId> loading = new SmallSet<>();
 
     private final Inbox<Runnable> loaded = new Inbox<>();
     /** The last snapshot that was taken for a peer. */

@@ -67,8 +67,8 @@ public final class ParkedReads implements Watches {
 
     /** A factory whose watches work at this pace. */
     public static Watches.Factory at(WatchPace pace) {
-        return (readableIndex, completer, callbacks, onProgress, awaitsRebuild) ->
-                new ParkedReads(pace, readableIndex, completer, callbacks, onProgress, awaitsRebuild);
+        return (readableIndex, completer, callbacks, onProgress, awaitsRebuild) -> new LazyWatches(
+                () -> new ParkedReads(pace, readableIndex, completer, callbacks, onProgress, awaitsRebuild));
     }
 
     ParkedReads(

@@ -52,7 +52,7 @@ class ThreadSchedulerRaceTest {
         Race.explore(() -> {
             A agent = agents.get();
             CountDownLatch ended = new CountDownLatch(1);
-            agent.whenEnded(ended::countDown);
+            agent.whenEnded(stopped -> ended.countDown());
             return Race.of(() -> {
                         var handle = new ThreadScheduler("race", IdleStrategy.PARK).start(agent, agent::onFailure);
                         caller.accept(agent, handle);
