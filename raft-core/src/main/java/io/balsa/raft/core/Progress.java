@@ -34,6 +34,9 @@ final class Progress {
     /** The pause between inquiries doubles from the second to this one. */
     private static final int MAX_COUNTED_INQUIRIES = 5;
 
+    /** A link that fails this often under the same entries carries only small messages, like a path that drops large packets. */
+    private static final int BLOCKED_AFTER_LINK_LOSSES = 2;
+
     private final NodeId id;
     private final Inflight inflight = new Inflight();
     private final CatchUp catchUp;
@@ -45,6 +48,8 @@ final class Progress {
     private int probeEntries = NO_PROBE; // the number of entries in the probe that is in flight
     private boolean inquired; // an inquiry has followed that probe
     private byte inquiries; // since the follower's last progress
+    private byte linkLosses; // since the follower's last progress
+    private boolean heardSinceLinkLoss;
     private boolean awaitsLoad; // old entries are being read
     private boolean loadFailed; // the read failed; retry after the next heartbeat
     private long lastHeardNanos;
@@ -120,12 +125,15 @@ final class Progress {
 
     void recordContact(long nowNanos) {
         lastHeardNanos = nowNanos;
-        lastQuorumContactNanos = lostStore ? lastQuorumContactNanos : nowNanos;
+        heardSinceLinkLoss = true;
+        if (!lostStore && linkLosses < BLOCKED_AFTER_LINK_LOSSES) {
+            lastQuorumContactNanos = nowNanos;
+        }
     }
 
     /**
-     * The time of the last reply that counts for CheckQuorum. Replies from a follower that has lost its store do not
-     * count.
+     * The time of the last reply that counts for CheckQuorum. Replies do not count if the follower has lost its store, or if its
+     * link does not carry entries.
      */
     long lastQuorumContactNanos() {
         return lastQuorumContactNanos;
@@ -277,6 +285,7 @@ final class Progress {
     void onAccepted(long index) {
         if (index > matchIndex) {
             inquiries = 0;
+            linkLosses = 0;
         }
         matchIndex = Math.max(matchIndex, index);
         inflight.freeUpTo(index);
@@ -323,6 +332,10 @@ final class Progress {
 
     /** Falls back to probing, because recent messages may have been lost. */
     void becomeProbe() {
+        if (heardSinceLinkLoss && mode != Mode.SNAPSHOT && lastSentIndex() > matchIndex) {
+            linkLosses = (byte) Math.min(linkLosses + 1, BLOCKED_AFTER_LINK_LOSSES);
+        }
+        heardSinceLinkLoss = false;
         inquiries = 0;
         if (mode == Mode.REPLICATE) {
             probeFrom(matchIndex + 1);
@@ -345,6 +358,7 @@ final class Progress {
     }
 
     void becomeSnapshot(SnapshotInfo snapshot, long nowNanos, CoreSettings settings) {
+        linkLosses = 0;
         mode = Mode.SNAPSHOT;
         transfer = new SnapshotTransfer(snapshot, nowNanos, settings);
         inflight.clear();

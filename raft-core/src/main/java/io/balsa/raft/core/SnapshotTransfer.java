@@ -14,7 +14,10 @@ final class SnapshotTransfer {
     /** How often the pause between inquiries doubles. */
     private static final int MAX_DOUBLINGS = 3;
 
-    private static final int MAX_REMEMBERED_INQUIRIES = 4;
+    /** After this many unanswered inquiries, other groups' chunks are a likelier cause than a loss. */
+    private static final int PROMPT_INQUIRIES = 2;
+
+    private static final int MAX_REMEMBERED_INQUIRIES = 16;
 
     private final SnapshotInfo snapshot;
     private final ChunkWindow window;
@@ -128,7 +131,7 @@ final class SnapshotTransfer {
 
     void onInquirySent(long nowNanos) {
         overdue = true;
-        if (window.chunks() > 0) {
+        if (window.chunks() > 0 || inquiries.size() >= PROMPT_INQUIRIES) {
             doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
         }
         if (inquiries.size() < MAX_REMEMBERED_INQUIRIES) {

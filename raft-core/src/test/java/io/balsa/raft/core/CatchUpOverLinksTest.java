@@ -108,6 +108,18 @@ final class CatchUpOverLinksTest {
     }
 
     @Test
+    void aSnapshotBehindALongQueueIsSentOnce() {
+        elect();
+        leader.takeSnapshot(ENTRIES + 1, 20_000);
+        connected = true;
+        delayNanos = 12 * SECOND;
+
+        catchUp();
+
+        assertThat(sentBytes).isEqualTo(20_000);
+    }
+
+    @Test
     void aLostChunkCostsAtMostOneWindow() {
         beginSnapshot(3_000_000);
         runUntil(() -> sentBytes > 1_500_000);

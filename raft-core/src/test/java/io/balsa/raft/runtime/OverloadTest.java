@@ -332,6 +332,30 @@ class OverloadTest {
     }
 
     @Test
+    void aLeaderStepsDownIfItsLinksFailTwiceUnderTheSameEntries() {
+        start(SteppedNode.config());
+        run(500, 0);
+        long term = cluster.node(leader).status().term();
+        cluster.loses = message -> message instanceof AppendEntries && message.term() == term;
+        propose(leader, 1);
+
+        loseLinksOfLeader();
+        assertThat(cluster.node(leader).status().term()).isEqualTo(term);
+        assertThat(cluster.node(leader).status().isLeader()).isTrue();
+        loseLinksOfLeader();
+
+        assertThat(cluster.node(cluster.awaitLeader()).status().term()).isGreaterThan(term);
+    }
+
+    private void loseLinksOfLeader() {
+        run(100, 0);
+        for (long id = 1; id <= 3; id++) {
+            cluster.server(leader).receiver.onUnreachable(NodeId.of(id));
+        }
+        run(3000, 0);
+    }
+
+    @Test
     void aFollowerWithAStalledDiskIsNotReady() {
         start(SteppedNode.config());
         cluster.server(follower()).agents.block("log");

@@ -79,7 +79,9 @@ final class SteppedCluster implements AutoCloseable {
         final NodeRuntime node;
         private final Set<NodeId> senders = new TreeSet<>(); // a real transport learns their addresses
         private List<NodeId> peers = List.of();
-        private @Nullable Receiver receiver;
+
+        @Nullable
+        Receiver receiver;
 
         Server(long id) {
             CommandValidator validator =

@@ -54,13 +54,7 @@ final class CommitTimes {
             distant = looksDistant;
             contradictions = 0;
         }
-        try (var o = new java.io.FileWriter("/tmp/ct.log", true)) {
-            o.write(distant + " " + commitNanos / 1000 + " " + writeNanos / 1000 + "\n");
-        } catch (java.io.IOException e) {
-        }
     }
-
-    int n;
 
     long writeNanos() {
         return writeNanos;
