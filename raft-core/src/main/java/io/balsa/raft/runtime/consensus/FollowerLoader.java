@@ -14,8 +14,6 @@ import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Uses the load agent to fetch the entries and snapshot chunks that a leader needs for its followers. */
