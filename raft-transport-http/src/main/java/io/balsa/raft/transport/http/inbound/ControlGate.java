@@ -27,8 +27,8 @@ final class ControlGate extends FilterInputStream {
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
         int count = super.read(bytes, offset, length);
-        if (count > 0 && (main == null || !streams.moves(main))) {
-            main = streams.awaitMovingMain(peer);
+        if (count > 0 && (main == null || !streams.isActive(main))) {
+            main = streams.awaitActiveMain(peer);
         }
         return count;
     }

@@ -57,11 +57,11 @@ public final class InboundStreams {
         return any(stream -> stream.peer().equals(peer));
     }
 
-    /** Waits until the peer has a main stream that {@link #moves}, and returns that stream. */
-    synchronized InboundStream awaitMovingMain(NodeId peer) throws InterruptedIOException {
+    /** Waits until the peer has an active main stream, and returns that stream. */
+    synchronized InboundStream awaitActiveMain(NodeId peer) throws InterruptedIOException {
         while (true) {
             InboundStream main = current.get(keyOf(peer, StreamKind.MAIN));
-            if (main != null && moves(main)) {
+            if (main != null && isActive(main)) {
                 return main;
             }
             try {
@@ -75,11 +75,6 @@ public final class InboundStreams {
     /** Lets held control streams check their main streams again. The timer calls this, so that reading a stream takes no lock. */
     public synchronized void wakeHeldStreams() {
         notifyAll();
-    }
-
-    /** Whether bytes arrived within half a silence timeout, in which even an idle stream gets five keep-alives. */
-    boolean moves(InboundStream stream) {
-        return System.nanoTime() - stream.lastActivityNanos() <= silenceNanos / 2;
     }
 
     /** Whether the stream of this session is open and active. */
@@ -138,7 +133,7 @@ public final class InboundStreams {
         return current.values().stream().anyMatch(condition);
     }
 
-    private boolean isActive(InboundStream stream) {
+    boolean isActive(InboundStream stream) {
         return System.nanoTime() - stream.lastActivityNanos() <= silenceNanos;
     }
 
