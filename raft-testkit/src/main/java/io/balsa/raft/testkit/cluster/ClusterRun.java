@@ -9,6 +9,7 @@ import io.balsa.raft.testkit.SimulatedDisk;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.coverage.CoverageWatch;
+import io.balsa.raft.testkit.load.FullLinks;
 import io.balsa.raft.testkit.load.Overload;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
 import io.balsa.raft.testkit.oracle.ServerEvents;
@@ -20,6 +21,7 @@ import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.workload.OutcomeCounts;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.workload.Workload;
+import io.balsa.raft.testkit.world.Bandwidth;
 import io.balsa.raft.testkit.world.DiskLosses;
 import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
@@ -301,6 +303,9 @@ public final class ClusterRun {
         } else if (draws.chance(0.08)) {
             new WaitingChangeScenario(plan.seed(), trace).run(coverage);
         }
+        if (plan.has(Trait.THIN_LINKS) && selfManagement.isEmpty()) {
+            new FullLinksScenario(new ScriptedRun(FullLinks.plan(plan.seed(), /* windows= */ 1), trace)).run(coverage);
+        }
     }
 
     private void countOutcomes(OutcomeCounts outcomes) {
@@ -316,6 +321,10 @@ public final class ClusterRun {
     }
 
     private void startChaosPhase() {
+        if (plan.has(Trait.THIN_LINKS)) {
+            Draws draws = Draws.stream(plan.seed(), "bandwidth");
+            network.limitAll(() -> Bandwidth.scarce(draws.logUniform(2 << 10, 64 << 10), draws), draws);
+        }
         selfManagement.ifPresentOrElse(
                 cluster -> cluster.faults.startServers(),
                 () -> servers.forEach(

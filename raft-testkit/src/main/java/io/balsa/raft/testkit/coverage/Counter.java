@@ -285,6 +285,10 @@ public enum Counter {
     LOADS_SHED("overloads with a queue limit", 8),
     /** Full service returned after the leader had become slow (O2). */
     SLOW_LEADERS_REPLACED("slow leaders replaced", 20),
+    /** Commands filled a leader's links, and it stayed (O5). */
+    LINKS_FILLED("links filled with commands", 20),
+    /** A snapshot or a catch-up sent each byte about once, and used most of its link (O6, O7). */
+    TRANSFERS_MEASURED("catch-ups over limited links", 50),
     /** A node that had answered no read for long reported that it was behind (O1). */
     LAG_REPORTED("polls of nodes too far behind to read", 50),
     /** A leader that had acknowledged no new write for long reported a problem (O1). */

@@ -111,6 +111,8 @@ public enum HostCounter implements Floor {
     RESTARTS_BEFORE_SIGNALS("restarts before the signals arrived", 60),
     /** A watch that was parked on a quiescent group saw a change. */
     WATCHES_WOKEN("watches woken", 2_000),
+    /** A group filled its links, and all groups kept their leaders and quiesced again. */
+    FULL_LINKS("full links", 60),
     /** A group kept serving although its leader or all its replicas were too slow for the load. */
     OVERLOADS("overloads served", 60),
     /** Two of a group's three hosts were wiped, so that only the third had the whole log. */

@@ -8,6 +8,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.world.Bandwidth;
 import io.balsa.raft.testkit.world.SimulatedDatabase;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -159,6 +160,16 @@ final class BusyEpisodes {
         }
     }
 
+    void injectFaultsOnThinLinks() {
+        cluster.hosts.forEach(this::limitLinks);
+        injectFaults();
+    }
+
+    private void limitLinks(SimulatedHost host) {
+        Bandwidth bandwidth = Bandwidth.scarce(draws.logUniform(4 << 10, 64 << 10), cluster.bandwidthDraws);
+        cluster.network.limit(host.number, bandwidth, cluster.bandwidthDraws);
+    }
+
     private void injectFault(SimulatedHost host, SimulatedGroup group) {
         switch (draws.nextInt(17)) {
             case 0 -> host.crash();
@@ -174,7 +185,7 @@ final class BusyEpisodes {
                 var unused = host.runtime().balanceLeaders();
             }
             case 11 -> host.delayConsensus(draws.logUniform(ELECTION_TIMEOUT / 10, 3 * ELECTION_TIMEOUT));
-            case 12 -> cluster.links.limit(host, draws.logUniform(4 << 10, 64 << 10));
+            case 12 -> limitLinks(host);
             case 13 -> host.diskFaults().cutPowerAt(cluster.pick(List.of(SimulatedDatabase.Step.values())));
             case 14 -> host.replica(group).ifPresent(SimulatedReplica::replaceListener);
             case 15 -> host.replica(group).ifPresent(BusyEpisodes::raiseLevel);

@@ -55,7 +55,9 @@ final class GroupApplication {
         }
         // Snapshots stay small if the transfer rate is limited, because a large one would exceed every deadline.
         boolean large = cluster.plan.config().snapshots().bytesPerSecond() == 0 && draws.chance(0.2);
-        padding = new byte[large ? SMALL_SNAPSHOT_BYTES + 1000 : has(Trait.FILE_SNAPSHOTS) ? 3200 : 0];
+        int drawnBytes = large ? SMALL_SNAPSHOT_BYTES + 1000 : has(Trait.FILE_SNAPSHOTS) ? 3200 : 0;
+        boolean scripted = cluster.plan.has(Trait.SCRIPTED) && group.id == 1;
+        padding = new byte[scripted ? cluster.plan.sizes().paddingBytes() : drawnBytes];
         for (int i = 0; i < padding.length; i++) {
             padding[i] = (byte) draws.nextLong(); // random, so that compression does not shrink it
         }

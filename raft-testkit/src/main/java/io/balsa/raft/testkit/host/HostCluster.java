@@ -31,6 +31,7 @@ final class HostCluster {
     final Plan plan;
     final World world;
     final Draws draws;
+    final Draws bandwidthDraws;
     final HostLinks links;
     final SimulatedNetwork network;
     final ClientLinks clientLinks;
@@ -44,6 +45,7 @@ final class HostCluster {
     HostCluster(Plan plan, Optional<Trace> trace, Function<HostCluster, HostClient.Factory> clientFactory) {
         this.plan = plan;
         draws = Draws.stream(plan.seed(), "hosts");
+        bandwidthDraws = Draws.stream(plan.seed(), "bandwidth");
         world = new World(Draws.stream(plan.seed(), "ties"), trace);
         links = new HostLinks(world, Draws.stream(plan.seed(), "links"));
         int size = pick(List.of(3, 3, 4, 4, 5));
@@ -134,6 +136,7 @@ final class HostCluster {
     long endFaults() {
         clients.endEpisode();
         long lateNanos = Math.max(links.heal(), clientLinks.heal());
+        network.endLimits();
         hosts.forEach(host -> host.diskFaults().endFaults());
         hosts.forEach(SimulatedHost::recover);
         return lateNanos;
@@ -148,7 +151,7 @@ final class HostCluster {
                     "G5",
                     "the log of " + host + " to shrink",
                     MAX_WAIT,
-                    () -> host.files().logBytes() <= SimulatedHost.MAX_LOG_BYTES);
+                    () -> host.files().logBytes() <= host.maxLogBytes());
         }
         groups.forEach(group -> group.application.awaitSettled());
         await("G2", "all groups to converge and quiesce", MAX_WAIT, this::isSettled);

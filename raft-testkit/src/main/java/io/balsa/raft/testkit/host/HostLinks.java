@@ -7,8 +7,6 @@ import io.balsa.raft.testkit.plan.NetworkProfile;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.World;
 import java.util.BitSet;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Decides what happens to the frames between simulated hosts. A frame may be a bundle of several groups' messages, and
@@ -27,7 +25,6 @@ final class HostLinks implements Fates {
     private final Draws draws;
     private final long latencyNanos;
     private final BitSet cut = new BitSet();
-    private final Map<Integer, Long> bytesPerSecond = new TreeMap<>(); // by sending host
     private Hold hold = Hold.NONE;
     private double lossRate;
     private double lateRate;
@@ -52,18 +49,6 @@ final class HostLinks implements Fates {
         this.duplicationRate = duplicationRate;
     }
 
-    /** Limits the bandwidth of each of the host's outgoing streams. */
-    void limit(SimulatedHost from, long rate) {
-        world.log(from, () -> "sends at most " + rate + " B/s");
-        bytesPerSecond.put(from.number, rate);
-    }
-
-    /** Returns how long a frame of this size occupies its stream; 0 if the bandwidth is unlimited. */
-    long transmit(SimulatedHost from, int bytes) {
-        Long rate = bytesPerSecond.get(from.number);
-        return rate == null ? 0 : recordArrival(bytes * 1_000_000_000L / rate);
-    }
-
     /**
      * Holds back the frames that the host sends in the next {@code sendingNanos}. They arrive in order, starting
      * {@code lateNanos} after that period.
@@ -81,7 +66,6 @@ final class HostLinks implements Fates {
     long heal() {
         reconnect();
         degrade(/* lossRate= */ 0, /* lateRate= */ 0, /* duplicationRate= */ 0);
-        bytesPerSecond.clear();
         hold = Hold.NONE;
         return Math.max(0, lastArrivalNanos - world.nowNanos());
     }

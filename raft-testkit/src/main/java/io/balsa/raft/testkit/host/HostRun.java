@@ -1,7 +1,9 @@
 package io.balsa.raft.testkit.host;
 
+import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.load.FullLinks;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.Trait;
@@ -14,16 +16,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * One run of multi-group hosts: a random sequence of episodes, each of which begins and must end with all groups
- * quiescent. It takes only the node settings, the clock drift and the overload from the seed's {@link Plan}.
+ * quiescent. It takes only the node settings, the clock drift and two traits from the seed's {@link Plan}.
  */
 public final class HostRun {
 
     private static final int EPISODES = 7;
 
     private final HostCluster cluster;
+    private final Supplier<HostCluster> fullLinksCluster;
     private int episodes;
     private String currentEpisode = "bootstrap";
 
@@ -34,6 +38,7 @@ public final class HostRun {
 
     HostRun(long seed, Optional<Trace> trace, Function<HostCluster, HostClient.Factory> clients) {
         cluster = new HostCluster(Plan.ofHosts(seed), trace, clients);
+        fullLinksCluster = () -> new HostCluster(FullLinks.plan(seed, Hosting.GROUP_SHARE), trace, clients);
     }
 
     /** Runs a seed without a trace. */
@@ -86,6 +91,9 @@ public final class HostRun {
         if (cluster.plan.has(Trait.OVERLOAD)) {
             new LoadEpisodes(cluster, cluster.pick(cluster.groups)).all().forEach(episode -> runEpisode(episode, 0.2));
         }
+        if (cluster.plan.has(Trait.THIN_LINKS)) {
+            runEpisode(new Episode("thin links", new BusyEpisodes(cluster)::injectFaultsOnThinLinks), 0.2);
+        }
         begin("final restart");
         cluster.hosts.forEach(SimulatedHost::crash);
         endEpisode(0.2);
@@ -93,6 +101,10 @@ public final class HostRun {
         if (Draws.stream(cluster.plan.seed(), "lost disks").chance(DiskLosses.SHARE)) {
             begin("lost disks");
             new LostDisksEpisode(cluster).run();
+        }
+        if (cluster.plan.has(Trait.THIN_LINKS)) {
+            begin("full links, on new hosts");
+            new FullHostLinks(fullLinksCluster.get()).run(cluster.coverage);
         }
     }
 

@@ -4,6 +4,7 @@ import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.world.Bandwidth;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -32,7 +33,13 @@ final class LinkEpisodes {
                 .toList();
         otherGroups.forEach(group -> group.moveLeaderTo(host));
         cluster.settle();
-        cluster.links.limit(host, draws.between(16 << 10, 24 << 10));
+        Bandwidth bandwidth = new Bandwidth(
+                draws.between(16 << 10, 24 << 10),
+                /* delayNanos= */ 0,
+                /* socketBytes= */ 1 << 10,
+                /* queueBytes= */ 64 << 10,
+                /* hasControlStream= */ true);
+        cluster.network.limit(host.number, bandwidth, cluster.bandwidthDraws);
         for (int i = 0; i < CONGESTING_COMMANDS; i++) {
             busyGroup.leaderOn(busyGroup.hosts).ifPresent(leader -> busyGroup.startWrite(leader, 900));
             cluster.advance(ELECTION_TIMEOUT / 200);

@@ -46,9 +46,13 @@ record LoadEpisodes(HostCluster cluster, SimulatedGroup group) implements Loaded
 
     @Override
     public CompletableFuture<?> write(RaftNode node) {
+        return write(node, Long.BYTES);
+    }
+
+    CompletableFuture<?> write(RaftNode node, int bytes) {
         long command = group.clientHistory.newCommand();
         CompletableFuture<Applied> result =
-                node.propose(ByteBuffer.allocate(Long.BYTES).putLong(command).array());
+                node.propose(ByteBuffer.allocate(bytes).putLong(command).array());
         group.checkWrite(command, result);
         return result;
     }

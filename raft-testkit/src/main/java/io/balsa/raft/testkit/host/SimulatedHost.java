@@ -17,6 +17,7 @@ import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.world.CrashModes;
 import io.balsa.raft.testkit.world.FailureCauses;
 import io.balsa.raft.testkit.world.ServerClock;
@@ -41,13 +42,8 @@ final class SimulatedHost extends SimulatedProcess {
 
     private static final int SEGMENT_BYTES = 4 << 10;
     private static final int SCRUBBED_BYTES_PER_SECOND = 64 << 10;
-    private static final int MAX_LIVE_BYTES = 2 * SEGMENT_BYTES;
-
-    /**
-     * The largest size of a compacted log. It allows for the live entries, an equal amount of obsolete ones, three
-     * segments in use, and two segments' worth of unused space at segment ends.
-     */
-    static final int MAX_LOG_BYTES = 2 * MAX_LIVE_BYTES + 5 * SEGMENT_BYTES;
+    private static final int REAL_TRANSFERS_PER_PEER = 8;
+    private static final int LIVE_SEGMENTS = 2;
 
     final HostCluster cluster;
     final int number;
@@ -94,7 +90,9 @@ final class SimulatedHost extends SimulatedProcess {
                 /* elections= */ 1 << draws.nextInt(4),
                 overloadThreshold,
                 group -> group == dedicatedGroup,
-                /* transfersPerPeer= */ 1 + draws.nextInt(2));
+                /* transfersPerPeer= */ cluster.plan.has(Trait.SCRIPTED)
+                        ? REAL_TRANSFERS_PER_PEER
+                        : 1 + draws.nextInt(2));
         scrubs = draws.nextBoolean();
         listeners = new ListenerThreads(this, draws);
     }
@@ -127,15 +125,15 @@ final class SimulatedHost extends SimulatedProcess {
     void start() {
         cluster.world.log(this, () -> "starts");
         HostStorage storage = SharedFileStorage.builder(disk())
-                .segmentBytes(SEGMENT_BYTES)
-                .maxLiveBytes(MAX_LIVE_BYTES)
+                .segmentBytes(segmentBytes())
+                .maxLiveBytes((long) LIVE_SEGMENTS * segmentBytes())
                 .scrubBytesPerSecond(scrubs ? SCRUBBED_BYTES_PER_SECOND : 0)
                 .build();
         HostParts parts = new HostParts(
                 CLUSTER,
                 member.id(),
                 storage,
-                new BoundedTransport(this),
+                new BoundedTransport(cluster),
                 cluster.plan.config(),
                 this::build,
                 this::deleteData,
@@ -285,6 +283,18 @@ final class SimulatedHost extends SimulatedProcess {
     }
 
     // --- the store ---
+
+    private int segmentBytes() {
+        return cluster.plan.has(Trait.SCRIPTED) ? cluster.plan.sizes().segmentBytes() : SEGMENT_BYTES;
+    }
+
+    /**
+     * The largest size of a compacted log. It allows for the live entries, an equal amount of obsolete ones, three
+     * segments in use, and two segments' worth of unused space at segment ends.
+     */
+    int maxLogBytes() {
+        return (2 * LIVE_SEGMENTS + 5) * segmentBytes();
+    }
 
     void fillDisk() {
         cluster.world.log(this, () -> "has a full disk");

@@ -99,8 +99,9 @@ public record Plan(
 
     /** The options of this seed's multi-group hosts. Their groups draw the other traits themselves. */
     public static Plan ofHosts(long seed) {
-        boolean overloaded = Draws.stream(seed, "overloaded").chance(0.15);
-        return draw(seed, overloaded ? Set.of(Trait.OVERLOAD) : Set.of());
+        Set<Trait> traits = subset(Set.of(Trait.OVERLOAD), 0.15, Draws.stream(seed, "overloaded"));
+        traits.addAll(subset(Set.of(Trait.THIN_LINKS), 0.15, Draws.stream(seed, "thin links")));
+        return draw(seed, traits);
     }
 
     /**
@@ -262,6 +263,9 @@ public record Plan(
         if (Draws.stream(seed, "overloaded").chance(traits.isEmpty() ? 0.05 : 0.15)) {
             traits.add(Trait.OVERLOAD);
         }
+        if (Draws.stream(seed, "thin links").chance(traits.isEmpty() ? 0.08 : 0.15)) {
+            traits.add(Trait.THIN_LINKS);
+        }
         return traits;
     }
 
@@ -296,6 +300,7 @@ public record Plan(
     /** Whether at most a minority is down and at most one message in twenty is lost, so that progress must continue. */
     public boolean hasMildFaults() {
         return !has(Trait.SELF_MANAGED)
+                && !has(Trait.THIN_LINKS)
                 && networkProfile.loss() <= 0.05
                 && networkProfile.lateness() == 0
                 && !timing.quietTail()
@@ -480,6 +485,21 @@ public record Plan(
     public Plan with(OperatorProfile other) {
         return new Plan(
                 seed, initialMembership, config, faults, networkProfile, timing, driftPpm, sizes, other, traits);
+    }
+
+    /** Returns a copy with these sizes. */
+    public Plan with(Sizes other) {
+        return new Plan(
+                seed,
+                initialMembership,
+                config,
+                faults,
+                networkProfile,
+                timing,
+                driftPpm,
+                other,
+                operatorProfile,
+                traits);
     }
 
     /** Returns a copy with these traits. */

@@ -20,6 +20,8 @@ public enum Trait {
     WATCHES,
     /** Commands take time to apply, and further clients send them at a fixed rate. */
     OVERLOAD,
+    /** Links have little bandwidth during the faults. A second cluster then checks the service over full links. */
+    THIN_LINKS,
     /** Servers restart with builds whose results differ, and which declare that. */
     MIXED_BUILDS,
     /** The state machine fails some commands, and a client retries them. */
@@ -33,6 +35,7 @@ public enum Trait {
     boolean isDrawn() {
         return this != TIMED
                 && this != OVERLOAD
+                && this != THIN_LINKS
                 && this != MIXED_BUILDS
                 && this != FAILING_COMMANDS
                 && this != SELF_MANAGED

@@ -9,6 +9,7 @@ import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.TimeoutNow;
+import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.plan.Fate;
 import io.balsa.raft.testkit.plan.Fates;
 import io.balsa.raft.testkit.plan.NetworkProfile;
@@ -22,13 +23,14 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Carries frames between simulated servers. It loses, duplicates, delays and reorders them, and cuts links in one or
  * both directions. A message's {@link Fate} says whether it is lost, delayed or duplicated. Servers are numbered from
- * 1.
+ * 1. On a {@link LimitedLink}, a frame meets its fate once it has left the sender.
  */
 public final class SimulatedNetwork {
 
@@ -76,6 +78,7 @@ public final class SimulatedNetwork {
     private final long[] cloggedUntilNanos; // by link
     private final @Nullable String[] listenAddresses; // by server; null while it listens on all its addresses
     private final @Nullable ByteBuffer[] lastFrames; // by link
+    private final @Nullable LimitedLink[] limitedLinks; // by link; null while its bandwidth is unlimited
     private final List<Cut> cuts = new ArrayList<>();
     private final boolean inOrder;
     private boolean faultFree;
@@ -94,6 +97,7 @@ public final class SimulatedNetwork {
         lastSequence = new long[links];
         lastSentUnderFaults = new long[links];
         cloggedUntilNanos = new long[links];
+        limitedLinks = new LimitedLink[links];
         inOrder = networkProfile.inOrder();
     }
 
@@ -161,11 +165,48 @@ public final class SimulatedNetwork {
         cloggedUntilNanos[link] = Math.max(cloggedUntilNanos[link], world.nowNanos() + nanos);
     }
 
+    /** Limits each link on which this server sends. */
+    public void limit(int from, Bandwidth bandwidth, Draws draws) {
+        world.log("network", () -> "limits the links from server " + from + " to " + bandwidth);
+        for (int to = 1; to < transports.length; to++) {
+            endLimit(link(from, to));
+            limitedLinks[link(from, to)] = new LimitedLink(world, draws, bandwidth);
+        }
+    }
+
+    /** Limits all links, with one bandwidth for each sender. */
+    public void limitAll(Supplier<Bandwidth> bandwidths, Draws draws) {
+        for (int from = 1; from < transports.length; from++) {
+            limit(from, bandwidths.get(), draws);
+        }
+    }
+
+    /** A link that is limited now. */
+    public LimitedLink limitedLink(int from, int to) {
+        return Objects.requireNonNull(limitedLinks[link(from, to)], "not limited");
+    }
+
+    /** Ends all limits of bandwidth. The waiting frames leave at once. */
+    public void endLimits() {
+        for (int link = 0; link < limitedLinks.length; link++) {
+            endLimit(link);
+        }
+    }
+
+    private void endLimit(int link) {
+        LimitedLink limited = limitedLinks[link];
+        if (limited != null) {
+            limited.drain();
+            limitedLinks[link] = null;
+        }
+    }
+
     /**
-     * Ends all loss, duplication, delays and cuts. Messages in flight still arrive, except for {@code TimeoutNow}. That
+     * Ends all loss, duplication, delays, limits and cuts. Messages in flight still arrive, except for {@code TimeoutNow}. That
      * message would legitimately depose the leader of its term however late it arrived (dissertation, section 3.10).
      */
     public void endFaults() {
+        endLimits();
         if (!faultFree) {
             System.arraycopy(lastSequence, 0, lastSentUnderFaults, 0, lastSequence.length);
         }
@@ -195,6 +236,12 @@ public final class SimulatedNetwork {
     /** Stops delivering to this server's current process. */
     public void disconnect(int server) {
         transports[server] = null;
+        for (int to = 1; to < transports.length; to++) {
+            LimitedLink limited = limitedLinks[link(server, to)];
+            if (limited != null) {
+                limited.clearQueues();
+            }
+        }
     }
 
     /** Falsely reports to a server that a peer is unreachable. */
@@ -297,9 +344,12 @@ public final class SimulatedNetwork {
     /** Returns the delay after clogs and in-order delivery are taken into account. A very late message is overtaken. */
     private long effectiveDelay(int link, long drawnNanos) {
         long now = world.nowNanos();
-        long arrival = Math.max(now + drawnNanos, cloggedUntilNanos[link]);
+        LimitedLink limited = limitedLinks[link];
+        long arrival =
+                Math.max(now + drawnNanos + (limited == null ? 0 : limited.delayNanos()), cloggedUntilNanos[link]);
         if (inOrder || faultFree) {
-            arrival = Math.max(arrival, lastArrivalNanos[link]);
+            // Simultaneous events run in any order, which on a limited link would cause resends that TCP does not.
+            arrival = Math.max(arrival, lastArrivalNanos[link] + (limited == null ? 0 : 1));
             lastArrivalNanos[link] = drawnNanos > NetworkProfile.LATE_NANOS ? lastArrivalNanos[link] : arrival;
         }
         return arrival - now;
@@ -391,11 +441,26 @@ public final class SimulatedNetwork {
             if (transports[server] == null || !isOpen(link(self, server))) {
                 addresses.failed(to, address); // a real transport cannot tell this from a wrong address
             }
+            LimitedLink limited = limitedLinks[link(self, server)];
+            if (limited == null) {
+                depart(server, frame);
+            } else {
+                limited.offer(frame, () -> depart(server, frame));
+            }
+        }
+
+        private void depart(int server, Frame frame) {
             if (frame.group() == 0) {
                 sendMessage(self, server, advertised, frame);
             } else {
                 sendOpaque(self, server, advertised, frame);
             }
+        }
+
+        @Override
+        public long queuedBytes(NodeId to, Lane lane) {
+            LimitedLink limited = to.value() < transports.length ? limitedLinks[link(self, (int) to.value())] : null;
+            return limited == null ? 0 : limited.queuedBytes(lane);
         }
 
         @Override
@@ -428,7 +493,7 @@ public final class SimulatedNetwork {
         @Override
         public void close() {
             if (transports[self] == this) {
-                transports[self] = null;
+                disconnect(self);
             }
         }
     }
