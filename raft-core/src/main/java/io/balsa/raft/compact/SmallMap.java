@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any thread may call {@code get}, {@code put}, {@code remove}, {@code clear} and {@code values}. Other operations are not atomic.
  */
-@SuppressWarnings("unchecked") // the cells hold keys and values in turn
+@SuppressWarnings({"unchecked", "JdkObsolete"}) // the cells hold keys and values in turn; the API exposes SortedMap
 public final class SmallMap<K extends Comparable<K>, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
 
     private static final int WIDTH = 2; // a key and its value

@@ -3,6 +3,7 @@ package io.balsa.raft.compact;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
@@ -24,7 +25,7 @@ final class SmallCollectionsTest {
             assertThat(small.get(key)).isEqualTo(tree.get(key));
             assertThat(small.containsKey(key)).isEqualTo(tree.containsKey(key));
             switch (random.nextInt(10)) {
-                case 0 -> List.of(small, tree).forEach(SortedMap::clear);
+                case 0 -> List.of(small, tree).forEach(Map::clear);
                 case 1 -> List.of(small, tree).forEach(map -> map.keySet().removeIf(other -> other < key));
                 case 2, 3 -> assertThat(small.remove(key)).isEqualTo(tree.remove(key));
                 default -> assertThat(small.put(key, step)).isEqualTo(tree.put(key, step));

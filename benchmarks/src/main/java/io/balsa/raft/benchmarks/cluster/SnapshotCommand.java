@@ -173,7 +173,7 @@ public final class SnapshotCommand implements Callable<Integer> {
             Polling.until("the transfer to end", POLL_MILLIS, done);
             double seconds = (System.nanoTime() - began) / 1e9;
             LoadResult during = LoadResult.ofLine(leader.ask("end"));
-            return values(seconds, network.bytesTo(port) - bytesBefore, before, during);
+            return values(seconds, (double) (network.bytesTo(port) - bytesBefore), before, during);
         } finally {
             network.setLimited(limited, false);
             leader.ask("stop");
