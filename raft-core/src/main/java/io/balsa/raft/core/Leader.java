@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Leader extends Role {
 
     private static final int FULL_DISK_COMMIT_TIMEOUTS = 3;
+    private static final int HOSTED_HEARTBEAT_SLOTS = 2;
 
     private final Replicator replicator;
     private final Commitment commitment;
@@ -165,9 +166,18 @@ final class Leader extends Role {
         }
     }
 
+    /** A host's leaders send their heartbeats at a few common times, so that one packet carries many of them. */
+    private long nextHeartbeatNanos() {
+        long nanos = core.nowNanos() + core.heartbeatIntervalNanos();
+        long slotNanos = core.settings().options().hosted()
+                ? core.settings().heartbeatIntervalNanos() / HOSTED_HEARTBEAT_SLOTS
+                : 0;
+        return slotNanos == 0 ? nanos : nanos - Math.floorMod(nanos, slotNanos);
+    }
+
     private void sendHeartbeats() {
         round++;
-        heartbeatDeadlineNanos = core.nowNanos() + core.heartbeatIntervalNanos();
+        heartbeatDeadlineNanos = nextHeartbeatNanos();
         lease.onRoundStarted(round, core.nowNanos());
         replicator.onRoundStarted(round);
         for (Progress follower : replicator.followers()) {
