@@ -11,7 +11,7 @@ import java.util.List;
  * <p>By default an idle leader appends a command at once. A command that arrives while others are in flight waits for
  * them to complete and joins the next batch, but waits at most two disk writes or 20 ms, whichever is less. Once a
  * batch of eight or more commands has committed, the leader waits up to 2 ms for their callers to propose again.
- * If commits take much longer than the leader's own write, as between zones, neither wait applies. Batches are then
+ * If the round trip to the followers exceeds 1 ms and half a disk write, as between zones, neither wait applies. Batches are then
  * a sixth of the commit time apart, and at most 2 ms. Setting {@code maxCommands} to 1 disables all these waits.
  *
  * <p>Only a leader holds commands, forwarded ones included; other nodes reject or forward them at once. A leader that

@@ -9,6 +9,7 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.BatchConfig;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.RequestVoteReply;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,8 @@ class WaitingForAnswersTest {
 
     @AutoClose
     private final SteppedNode node = new SteppedNode(3);
+
+    private long round = 1;
 
     @BeforeEach
     void begin() {
@@ -147,6 +150,12 @@ class WaitingForAnswersTest {
         assertThat(appends()).containsExactly("append 2..2", "append 3..3");
     }
 
+    private void heartbeatWithRoundTrip(Duration roundTrip) {
+        node.advance(Duration.ofMillis(100));
+        node.pause(roundTrip);
+        node.receive(new HeartbeatReply(node.status().term(), TWO, ONE, ++round, 0, 0));
+    }
+
     /** Commits this many commands in turn, each a round trip after its write, and leaves one more in flight. */
     private void commitWithRoundTrip(int commands, Duration roundTrip) {
         for (int i = 0; i < commands; i++) {
@@ -161,6 +170,7 @@ class WaitingForAnswersTest {
     @Test
     @DisplayName("does not wait for distant followers, but keeps a sixth of the commit time from the previous batch")
     void distantFollowers() {
+        heartbeatWithRoundTrip(Duration.ofMillis(6));
         commitWithRoundTrip(8, Duration.ofMillis(6));
 
         List<CompletableFuture<Applied>> asked = List.of(ask("b"), ask("c"), ask("d"));
@@ -173,9 +183,12 @@ class WaitingForAnswersTest {
     }
 
     @Test
-    @DisplayName("still waits after a few slow commits")
+    @DisplayName("still waits if only load makes commits and heartbeats slow")
     void slowCommits() {
-        commitWithRoundTrip(7, Duration.ofMillis(5));
+        heartbeatWithRoundTrip(Duration.ofMillis(5));
+        heartbeatWithRoundTrip(Duration.ofMillis(1));
+        heartbeatWithRoundTrip(Duration.ofMillis(5));
+        commitWithRoundTrip(20, Duration.ofMillis(5));
 
         var unused = ask("b");
 
@@ -185,7 +198,9 @@ class WaitingForAnswersTest {
     @Test
     @DisplayName("waits again once the followers are nearby")
     void nearbyAgain() {
+        heartbeatWithRoundTrip(Duration.ofMillis(5));
         commitWithRoundTrip(8, Duration.ofMillis(5));
+        heartbeatWithRoundTrip(Duration.ofMillis(1));
         commitWithRoundTrip(8, Duration.ofMillis(1));
 
         var unused = ask("b");

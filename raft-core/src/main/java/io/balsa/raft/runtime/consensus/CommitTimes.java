@@ -1,14 +1,19 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.RaftCore;
 import java.util.concurrent.TimeUnit;
 
-/** Samples how long a leader's writes and commits take, one of each at a time. Consensus thread only. */
+/** Samples how long a leader's writes, commits and heartbeat rounds take, one of each at a time. Consensus thread only. */
 final class CommitTimes {
-    /** A commit may outlast the local write by this much even on one machine, because several threads must wake up. */
+    /** A round trip may take this long even on one machine, because several threads must wake up. */
     private static final long NEARBY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** How many more samples must contradict {@link #followersAreDistant} than confirm it, before it changes. */
     private static final int EVIDENCE = 8;
+
+    /** With each sample, the shortest round trip may grow by itself divided by this, so that it follows a change of the network. */
+    private static final int MEMORY = 256;
 
     private long writeNanos;
     private long timedWrite; // the number of the Ready whose write is being timed; 0 if none
@@ -16,6 +21,10 @@ final class CommitTimes {
     private long commitNanos;
     private long timedIndex; // 0 if no entry is being timed
     private long commitSinceNanos;
+    private long roundTripNanos; // the shortest recent one to a quorum, because load lengthens the others; 0 if unknown
+    private long lastRound;
+    private long timedRound; // 0 if no round is being timed
+    private long roundSinceNanos;
     private boolean distant;
     private int contradictions;
 
@@ -48,11 +57,30 @@ final class CommitTimes {
         }
         timedIndex = 0;
         commitNanos = nowNanos - commitSinceNanos;
-        boolean looksDistant = commitNanos - writeNanos > Math.max(NEARBY_NANOS, writeNanos / 2);
+        boolean looksDistant = roundTripNanos > Math.max(NEARBY_NANOS, writeNanos / 2);
         contradictions = looksDistant == distant ? Math.max(0, contradictions - 1) : contradictions + 1;
         if (contradictions == EVIDENCE) {
             distant = looksDistant;
             contradictions = 0;
+        }
+    }
+
+    /** Times heartbeat rounds, which begin and end in full cycles. */
+    void afterFullCycle(RaftCore core, long nowNanos) {
+        if (core.role() != RaftRole.LEADER) {
+            timedRound = 0;
+            lastRound = 0;
+            return;
+        }
+        if (timedRound == 0 && core.heartbeatRound() != lastRound) {
+            timedRound = core.heartbeatRound();
+            roundSinceNanos = nowNanos;
+        }
+        lastRound = core.heartbeatRound();
+        if (timedRound != 0 && core.hasLedAfter(timedRound - 1)) {
+            timedRound = 0;
+            long nanos = nowNanos - roundSinceNanos;
+            roundTripNanos = roundTripNanos == 0 ? nanos : Math.min(nanos, roundTripNanos + roundTripNanos / MEMORY);
         }
     }
 
@@ -64,7 +92,7 @@ final class CommitTimes {
         return commitNanos;
     }
 
-    /** Whether commits usually take much longer than the local write, so that one batch at a time would leave the disks idle. */
+    /** Whether the round trip is so long that one batch at a time would leave the disks idle. */
     boolean followersAreDistant() {
         return distant;
     }

@@ -334,6 +334,7 @@ public final class ConsensusAgent extends AbstractAgent {
             work++;
         }
         work += upkeep.poll(nowNanos);
+        times.afterFullCycle(core, nowNanos);
         leads = core.role() == RaftRole.LEADER;
         steady = upkeep.isSteady() && (leads || batching.isEmpty());
         reportedDeadlineNanos = nowNanos;
