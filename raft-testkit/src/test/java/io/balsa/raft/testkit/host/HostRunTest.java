@@ -23,6 +23,13 @@ final class HostRunTest {
         assertThat(result.coverage().of(HostCounter.BATCHED_CREATIONS)).isPositive();
     }
 
+    @Tag("long")
+    @Test
+    @DisplayName("groups quiesce although each acknowledgement arrives after the leader's next offer")
+    void quiescesOverALongLink() {
+        assertThat(HostRun.run(84_000_731).violation()).isEmpty();
+    }
+
     @Tag("soak")
     @Test
     @DisplayName("multi-group hosts reach their coverage floors")

@@ -209,6 +209,11 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
     }
 
     private void onFollowerSignal(NodeId follower, Signal signal) {
+        if (signal.kind() == Signal.Kind.ACKNOWLEDGE
+                && signal.round() < core.heartbeatRound()
+                && awaited.contains(follower)) {
+            return; // it answers an earlier offer; on a long link, waking for it would spoil every offer
+        }
         if (signal.equals(position(Signal.Kind.ACKNOWLEDGE)) && awaited.remove(follower)) {
             agreed.add(follower);
             publish();
