@@ -284,8 +284,10 @@ final class LivenessPhase {
         while (true) {
             SimulatedServer leader = leader().orElseThrow(() -> new Violation("L4", "the core has no leader"));
             long term = leader.term();
+            // A leader that finds its database corrupt hands over, so its successor must be the stable one.
+            boolean wasCorrupt = leader.database().corruption.isPresent();
             boolean wasDeposed = losesLeadership(leader);
-            if (!wasDeposed || run.network().highestDelayedTerm() <= term) {
+            if (!wasDeposed || (!wasCorrupt && run.network().highestDelayedTerm() <= term)) {
                 requireNotDeposed(leader, term, wasDeposed);
                 return;
             }

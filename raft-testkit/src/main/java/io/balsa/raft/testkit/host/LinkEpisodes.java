@@ -4,6 +4,7 @@ import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.world.Bandwidth;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,11 @@ final class LinkEpisodes {
                 .toList();
         otherGroups.forEach(group -> group.moveLeaderTo(host));
         cluster.settle();
+        // A leader that finds its database corrupt refuses writes while it hands over.
+        List<SimulatedGroup> intactGroups = otherGroups.stream()
+                .filter(group -> !group.application.has(Trait.DURABLE)
+                        || !host.database(group).isCorrupt())
+                .toList();
         Bandwidth bandwidth = new Bandwidth(
                 draws.between(16 << 10, 24 << 10),
                 /* delayNanos= */ 0,
@@ -44,7 +50,7 @@ final class LinkEpisodes {
             busyGroup.leaderOn(busyGroup.hosts).ifPresent(leader -> busyGroup.startWrite(leader, 900));
             cluster.advance(ELECTION_TIMEOUT / 200);
         }
-        for (SimulatedGroup group : otherGroups) {
+        for (SimulatedGroup group : intactGroups) {
             CompletableFuture<?> write = group.write(group.awaitLeader(group.hosts), Long.BYTES);
             cluster.await(
                     "G3",
