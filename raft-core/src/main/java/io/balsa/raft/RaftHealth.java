@@ -86,7 +86,9 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         /** Members differ in their {@link DurableStateMachine#engineVersion} or in the declared version of their results. They stay ready. */
         VERSIONS_DIFFER,
         /** The node was started with the setting that skips a command. It stays ready. */
-        COMMAND_SKIPPED
+        COMMAND_SKIPPED,
+        /** A leader has contradicted the node's committed entries. The node keeps them, and neither votes nor serves. */
+        CONTRADICTED
     }
 
     /**

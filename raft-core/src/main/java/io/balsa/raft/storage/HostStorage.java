@@ -87,6 +87,15 @@ public interface HostStorage extends AutoCloseable {
     /** Like {@link Storage#checkIntact}, for all groups. An exception stops the host. */
     void checkIntact();
 
+    /**
+     * Makes the groups' {@linkplain Storage#writeCommitRecord commit records} durable with one write, as {@link #close} also does.
+     * Called about once a second, concurrently with other methods. If the disk is full, the records wait for the next call. The
+     * default does nothing.
+     *
+     * @throws StorageException on failure; the host stops
+     */
+    default void syncCommitRecords() {}
+
     /** Releases the store. Idempotent. Unsynced writes may be lost. */
     @Override
     void close();

@@ -66,7 +66,18 @@ public interface Storage extends AutoCloseable {
     }
 
     /**
-     * Records that a leader has resent all entries that were lost to corruption, and that they are synced. Later
+     * Records that the store lacks entries that its server has acknowledged, for example after the rollback of a volume. Later calls
+     * of {@link #open} report {@code promised} as {@link StoredState#promised}, until {@link #finishRepair} is called or the log is at
+     * least as up-to-date. Called on the log thread. Durable when the next {@link #sync} returns, and no later than any entry
+     * appended afterwards. The default does nothing, so a node that restarts during the repair may vote before it has caught up.
+     *
+     * @throws StorageFullException if the disk is full; the server repeats the call
+     * @throws StorageException on failure; the server stops
+     */
+    default void beginRepair(LogPosition promised) {}
+
+    /**
+     * Records that a leader has resent all entries that were lost, and that they are synced. Later
      * calls of {@link #open} then report the log's last entry as {@link StoredState#promised}. Called on the log
      * thread, possibly more than once, and only after a loss of unknown extent, for which the index of {@code promised}
      * was {@link Long#MAX_VALUE}. Durable when the next {@link #sync} returns. The default does nothing, so the node
@@ -75,6 +86,27 @@ public interface Storage extends AutoCloseable {
      * @throws StorageException on failure; the server stops
      */
     default void finishRepair() {}
+
+    /**
+     * The last {@linkplain #writeCommitRecord written} record. The starting thread calls this right after {@link #open}.
+     *
+     * @return {@link CommitRecord#NONE} if there is no intact record, which is the default
+     */
+    default CommitRecord commitRecord() {
+        return CommitRecord.NONE;
+    }
+
+    /**
+     * Replaces the commit record. The node calls this about once a second while it commits entries, and when it stops. The calls never
+     * overlap, but run concurrently with all other methods, and must not make {@link #append} or {@link #sync} wait. The record is
+     * durable on return, and a crash leaves either the old record or the new one. A host's group may delay a record without a
+     * contradiction until {@link HostStorage#syncCommitRecords}. The default does nothing, so a restarted node lets a leader replace
+     * any entry after its snapshot.
+     *
+     * @throws StorageFullException if the disk is full; the server repeats the call
+     * @throws StorageException on failure; the server stops
+     */
+    default void writeCommitRecord(CommitRecord record) {}
 
     /**
      * Writes term and vote atomically. Durable when the next {@link #sync} returns, and no later than any entry
