@@ -35,7 +35,8 @@ public final class MemoryStorage implements Storage {
     private @Nullable NodeIdentity owner;
     private @Nullable Membership initialMembership;
     private OptionalLong storeToDiscard = OptionalLong.empty();
-    private LogPosition repairTarget = LogPosition.ZERO; // where the log ended before it was discarded; otherwise ZERO
+    private LogPosition repairTarget = LogPosition.ZERO; // where the log ended before it lost entries; otherwise ZERO
+    private CommitRecord commitRecord = CommitRecord.NONE;
     private boolean isOpen;
 
     /** Creates an empty store. The first {@link #open} sets its owner. */
@@ -121,6 +122,32 @@ public final class MemoryStorage implements Storage {
                 writtenHardState = new HardState(newest.last().term(), Optional.empty());
             }
         }
+    }
+
+    @Override
+    public synchronized void beginRepair(LogPosition promised) {
+        requireOpen();
+        if (promised.isAtLeastAsUpToDateAs(repairTarget)) {
+            repairTarget = promised;
+        }
+    }
+
+    @Override
+    public synchronized void finishRepair() {
+        requireOpen();
+        repairTarget = LogPosition.ZERO;
+    }
+
+    @Override
+    public synchronized CommitRecord commitRecord() {
+        requireOpen();
+        return commitRecord;
+    }
+
+    @Override
+    public synchronized void writeCommitRecord(CommitRecord record) {
+        requireOpen();
+        commitRecord = Objects.requireNonNull(record, "record");
     }
 
     @Override

@@ -54,7 +54,7 @@ public interface Storage extends AutoCloseable {
      * report the new membership, including its store ids. Called by the starting thread right after {@code open}, or
      * later on the log thread.
      *
-     * <p>A store that lost its entries to corruption or {@link #discardOnOpen} is not empty until it has been repaired.
+     * <p>A store that lost its entries to corruption, a rollback or {@link #discardOnOpen} is not empty until it has been repaired.
      *
      * @return false, with nothing changed, if the store is not empty or the storage does not support this, which is
      *     the default

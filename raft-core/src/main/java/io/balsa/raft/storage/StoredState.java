@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param termStarts the position of each term's first entry, ascending
  * @param memberships the entries of kind {@link EntryKind#MEMBERSHIP}, ascending
  * @param snapshot the newest intact snapshot; its last entry is {@code base} or is in the log
- * @param promised the last entry that this server may have acknowledged. It equals {@code last} unless corruption
+ * @param promised the last entry that this server may have acknowledged. It equals {@code last} unless corruption or a rollback
  *     destroyed entries; the server then stays out of elections until a leader has repaired its log. If the loss is of
  *     unknown extent, the index is {@link Long#MAX_VALUE} and the term is an upper bound
  */

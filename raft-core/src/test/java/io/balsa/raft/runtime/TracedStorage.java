@@ -2,6 +2,7 @@ package io.balsa.raft.runtime;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
@@ -84,6 +85,26 @@ public class TracedStorage implements Storage {
     public void writeHardState(HardState hardState) {
         enter("term " + hardState.currentTerm());
         storage.writeHardState(hardState);
+    }
+
+    @Override
+    public void finishRepair() {
+        storage.finishRepair();
+    }
+
+    @Override
+    public void beginRepair(LogPosition promised) {
+        storage.beginRepair(promised);
+    }
+
+    @Override
+    public CommitRecord commitRecord() {
+        return storage.commitRecord();
+    }
+
+    @Override
+    public void writeCommitRecord(CommitRecord record) {
+        storage.writeCommitRecord(record);
     }
 
     @Override

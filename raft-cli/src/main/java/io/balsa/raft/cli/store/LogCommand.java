@@ -6,6 +6,7 @@ import io.balsa.raft.cli.common.Output;
 import io.balsa.raft.cli.common.Printer;
 import io.balsa.raft.cli.common.ProgressOption;
 import io.balsa.raft.cli.common.Subcommand;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.CorruptionException;
@@ -134,8 +135,9 @@ public final class LogCommand extends Subcommand {
         @Override
         int inspect(StoreInspection store) {
             warnIfInUse(store);
+            CommitRecord record = store.commitRecord();
             StoreReport report = store.overview(progress());
-            output().print(LogJson.report(report), LogText.lines(report));
+            output().print(LogJson.report(report, record), LogText.lines(report, record));
             return reportCorruption(report);
         }
     }

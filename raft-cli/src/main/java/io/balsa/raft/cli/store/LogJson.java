@@ -3,6 +3,7 @@ package io.balsa.raft.cli.store;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.remote.admin.json.AdminJson;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.file.CorruptionException;
@@ -20,7 +21,7 @@ final class LogJson {
     private LogJson() {}
 
     /** All that a look has found. */
-    static Map<String, @Nullable Object> report(StoreReport report) {
+    static Map<String, @Nullable Object> report(StoreReport report, CommitRecord record) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("cluster", report.identity().cluster());
         json.put("node", report.identity().node().value());
@@ -34,6 +35,9 @@ final class LogJson {
                         .map(NodeId::value)
                         .orElse(null));
         json.put("log", log(report.log()));
+        json.put("committedIndex", record.committed().index());
+        json.put("committedTerm", record.committed().term());
+        json.put("contradicted", record.isContradicted(report.log().last()));
         json.put("joint", report.membership().isJoint());
         json.put("members", members(report.membership()));
         json.put("snapshots", report.snapshots().stream().map(LogJson::snapshot).toList());

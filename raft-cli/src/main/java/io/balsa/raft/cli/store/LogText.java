@@ -3,6 +3,7 @@ package io.balsa.raft.cli.store;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.state.TimeEntry;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogEntry;
@@ -21,7 +22,7 @@ final class LogText {
 
     private LogText() {}
 
-    static List<String> lines(StoreReport report) {
+    static List<String> lines(StoreReport report, CommitRecord record) {
         NodeIdentity identity = report.identity();
         List<String> lines = new ArrayList<>();
         lines.add("cluster:    " + identity.cluster());
@@ -36,6 +37,11 @@ final class LogText {
                                         .orElse(", no vote"))
                         .orElse("corrupt"));
         lines.add("log:        " + log(report.log()));
+        if (!record.equals(CommitRecord.NONE)) {
+            lines.add("committed:  at least up to index " + record.committed().index() + " of term "
+                    + record.committed().term()
+                    + (record.isContradicted(report.log().last()) ? ", contradicted by a leader" : ""));
+        }
         lines.add("membership: " + membership(report.membership()));
         for (StoreReport.Snapshot snapshot : report.snapshots()) {
             lines.add("snapshot:   up to index " + snapshot.last().index() + " of term "

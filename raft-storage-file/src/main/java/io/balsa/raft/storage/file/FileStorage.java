@@ -2,6 +2,7 @@ package io.balsa.raft.storage.file;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> See {@link Storage}. Several threads may call {@link #read}.
  *
- * <p><b>Errors.</b> After a failed write or sync of the log or hard state, or a failed directory sync while publishing
+ * <p><b>Errors.</b> After a failed write or sync of the log, hard state or commit record, or a failed directory sync while publishing
  * a snapshot, every further call throws: the disk contents are unknown, and a retry could falsely succeed. Other
  * snapshot failures, an interrupted read and a full disk fail only that call. Space for entries is allocated first, so
  * a {@link StorageFullException} means that nothing was written. Term and vote are overwritten in place and need no
@@ -64,6 +65,7 @@ public final class FileStorage implements Storage {
     private final Disk disk;
     private final Settings settings;
     private OpenRequest request = OpenRequest.NONE;
+    private boolean hasBegunRepair;
     private volatile @Nullable OpenStore store;
     private volatile @Nullable Recovery recovery;
     private volatile @Nullable Throwable failure;
@@ -122,7 +124,7 @@ public final class FileStorage implements Storage {
     @Override
     public boolean replaceInitialMembership(Membership membership) {
         Objects.requireNonNull(membership, "membership");
-        if (!requireOpen().isEmpty()) {
+        if (!requireOpen().isEmpty() || hasBegunRepair) {
             return false;
         }
         write("the initial membership", opened -> opened.replaceInitialMembership(membership));
@@ -193,6 +195,13 @@ public final class FileStorage implements Storage {
         }
     }
 
+    @Override
+    public void beginRepair(LogPosition promised) {
+        Objects.requireNonNull(promised, "promised");
+        write("the start of the repair", store -> store.beginRepair(disk, promised));
+        hasBegunRepair = true;
+    }
+
     /**
      * {@inheritDoc}
      *
@@ -201,6 +210,17 @@ public final class FileStorage implements Storage {
     @Override
     public void finishRepair() {
         write("the end of the repair", store -> RepairMarker.delete(disk));
+    }
+
+    @Override
+    public CommitRecord commitRecord() {
+        return requireOpen().commitRecord();
+    }
+
+    @Override
+    public void writeCommitRecord(CommitRecord record) {
+        Objects.requireNonNull(record, "record");
+        write("the commit record", store -> store.writeCommitRecord(record));
     }
 
     @Override

@@ -238,7 +238,8 @@ public final class OfflineStore {
     private void requireNoLostEntries(StoredState state) {
         if (!state.promised().equals(state.last())) {
             throw new StorageException("the store in " + disk + " ends at " + state.last()
-                    + " because corruption destroyed later entries, possibly up to " + state.promised()
+                    + " because corruption or a rollback of the disk destroyed later entries, possibly up to "
+                    + state.promised()
                     + "; choose another survivor, or, if there is none,"
                     + (group.isPresent()
                             ? " export a snapshot and restore it as a new group"

@@ -48,7 +48,7 @@ public record Recovery(
      * @param last the last remaining entry
      * @param promised the last entry before the loss; if unknown, the index is {@link Long#MAX_VALUE} and the term is
      *     an upper bound
-     * @param damage the corruption that this recovery removed; empty if it was removed at an earlier startup
+     * @param damage the corruption that this recovery removed; empty if the repair began earlier
      * @param setAside the files in which this recovery saved the removed data. They are deleted when the fully repaired
      *     store is next opened
      */
@@ -107,7 +107,7 @@ public record Recovery(
         return founded;
     }
 
-    /** The pending repair, if corruption destroyed entries that no leader has replicated again yet. */
+    /** The pending repair, if the store has lost entries that no leader has replicated again yet. */
     public Optional<Mending> repair() {
         return mending;
     }

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * honours fsync.
  *
  * <p>Corruption and full disks are handled as {@link FileStorage} describes. Only the groups whose entries are corrupt
- * need repair. If those groups cannot be identified, every group needs repair. A failed write or sync of the log or the
- * catalog fails every group.
+ * need repair. If those groups cannot be identified, every group needs repair. A failed write or sync of the log, the
+ * catalog or the commit records fails every group.
  *
  * <p><b>Threads.</b> See {@link HostStorage}. Look-ups never wait for the disk.
  */
@@ -152,6 +152,12 @@ public final class SharedFileStorage implements HostStorage {
         // The error message is "cannot <action> in <directory>: <reason>".
         context.latch()
                 .run("find the open store, which was deleted, replaced or made unreadable,", context.watch()::check);
+    }
+
+    @Override
+    public void syncCommitRecords() {
+        SharedStore open = opened();
+        open.context.latch().run("write the commit records", open.commits::syncUnlessFull);
     }
 
     /**

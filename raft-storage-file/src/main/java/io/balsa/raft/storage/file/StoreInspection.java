@@ -2,11 +2,13 @@ package io.balsa.raft.storage.file;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.directory.CommitFile;
 import io.balsa.raft.storage.file.directory.FileNames;
 import io.balsa.raft.storage.file.directory.IdentityFile;
 import io.balsa.raft.storage.file.directory.InspectedDisk;
@@ -186,6 +188,18 @@ public final class StoreInspection implements AutoCloseable {
     @SuppressWarnings("InlineMeSuggester")
     public Membership founding() {
         return initialMembership();
+    }
+
+    /**
+     * The stored commit record, or {@link CommitRecord#NONE} if none is intact. It may lag behind the commit index.
+     *
+     * @throws StorageException if a read fails
+     */
+    public CommitRecord commitRecord() {
+        long storeId = identity().storeId();
+        return reading(() -> group.isPresent()
+                ? group.get().commitRecord()
+                : new CommitFile(disk, storeId).get(CommitFile.ONLY_GROUP, storeId));
     }
 
     /**

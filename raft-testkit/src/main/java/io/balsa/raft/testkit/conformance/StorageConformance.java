@@ -31,6 +31,7 @@ public final class StorageConformance {
                     CrashChecks.ALL,
                     SnapshotCrashChecks.ALL,
                     InitialMembershipChecks.ALL,
+                    RollbackChecks.ALL,
                     FailureChecks.ALL,
                     DiskSpaceChecks.ALL)
             .flatMap(List::stream)

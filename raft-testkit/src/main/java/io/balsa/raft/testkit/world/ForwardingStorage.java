@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
@@ -52,6 +53,21 @@ public abstract class ForwardingStorage implements Storage {
     @Override
     public void finishRepair() {
         delegate.finishRepair();
+    }
+
+    @Override
+    public void beginRepair(LogPosition promised) {
+        delegate.beginRepair(promised);
+    }
+
+    @Override
+    public CommitRecord commitRecord() {
+        return delegate.commitRecord();
+    }
+
+    @Override
+    public void writeCommitRecord(CommitRecord record) {
+        delegate.writeCommitRecord(record);
     }
 
     @Override

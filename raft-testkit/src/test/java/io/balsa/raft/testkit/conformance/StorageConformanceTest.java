@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.storage.CommitRecord;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.testkit.conformance.StorageBug.MemoryUnderTest;
 import java.nio.file.Files;
@@ -54,6 +56,20 @@ class StorageConformanceTest {
     @DisplayName("passes on FileStorage on a simulated disk")
     Stream<DynamicTest> onASimulatedDisk() {
         return promisesOf(SIMULATED);
+    }
+
+    @Test
+    @DisplayName("passes on a storage that keeps no commit record and ignores the start of a repair")
+    void withTheDefaults() {
+        StorageUnderTest storage = new MemoryUnderTest((correct, bugState) -> new Wrapped(correct) {
+            @Override
+            public void beginRepair(LogPosition promised) {}
+
+            @Override
+            public void writeCommitRecord(CommitRecord record) {}
+        });
+
+        RollbackChecks.ALL.forEach(promise -> promise.check(storage));
     }
 
     static Stream<StorageBug> bugs() {

@@ -5,8 +5,10 @@ import static io.balsa.raft.testkit.conformance.StorageBug.misreporting;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import java.util.List;
@@ -120,6 +122,22 @@ final class StoreOpeningBugs {
                 public void writeHardState(HardState hardState) {
                     super.writeHardState(new HardState(hardState.currentTerm(), Optional.empty()));
                 }
+            }),
+            inMemory("commit-record-is-kept", (correct, bugState) -> new Wrapped(correct) {
+                @Override
+                public void writeCommitRecord(CommitRecord record) {
+                    super.writeCommitRecord(new CommitRecord(record.committed(), LogPosition.ZERO));
+                }
+            }),
+            inMemory("contradiction-is-recorded-atomically", (correct, bugState) -> new Wrapped(correct) {
+                @Override
+                public CommitRecord commitRecord() {
+                    return bugState.crashed ? CommitRecord.NONE : super.commitRecord();
+                }
+            }),
+            inMemory("begun-repair-lasts-until-it-ends", (correct, bugState) -> new Wrapped(correct) {
+                @Override
+                public void finishRepair() {}
             }),
             inMemory("vote-ends-with-its-term", (correct, bugState) -> new Wrapped(correct) {
                 @Override

@@ -5,6 +5,7 @@ import static io.balsa.raft.testkit.shared.TestHost.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.StoredState;
@@ -29,6 +30,7 @@ class BadBlockTest extends BothStores {
     private static final int SEGMENT_BYTES = 8 * BLOCK_BYTES;
     private static final LogPosition SNAPSHOT = new LogPosition(20, 1);
     private static final LogPosition LAST = new LogPosition(300, 1);
+    private static final CommitRecord CONTRADICTED = new CommitRecord(LAST, LAST);
 
     enum Stop {
         CLOSE,
@@ -51,6 +53,7 @@ class BadBlockTest extends BothStores {
 
         for (Block block : blocks) {
             fill(store);
+            storage.writeCommitRecord(CONTRADICTED);
             stop(store, stop);
             disk.breakBlock(block.file, block.offset);
 
@@ -66,6 +69,7 @@ class BadBlockTest extends BothStores {
     private void assertRecovers(Store store, Block block) {
         StoredState state = open(store);
         assertThat(state.hardState()).as("%s", block).isEqualTo(vote(1));
+        assertThat(storage.commitRecord()).as("%s", block).isEqualTo(CONTRADICTED);
         // promised() is where the log ended before any loss to corruption.
         assertThat(state.promised().isAtLeastAsUpToDateAs(LAST)).as("%s", block).isTrue();
 

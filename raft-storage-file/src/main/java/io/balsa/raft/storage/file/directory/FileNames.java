@@ -22,6 +22,9 @@ public final class FileNames {
     /** The repair marker. It exists until a leader has replicated the lost entries again. */
     public static final String REPAIR_MARKER = "mending";
 
+    /** The {@link CommitFile}. It is optional, and does not show that a directory {@linkplain #isStored holds a store}. */
+    public static final String COMMITS = "commits";
+
     /** The suffix of a temporary file. */
     public static final String TEMPORARY = ".new";
 

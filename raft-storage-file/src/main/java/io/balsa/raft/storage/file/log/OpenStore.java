@@ -1,11 +1,14 @@
 package io.balsa.raft.storage.file.log;
 
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.Recovery;
+import io.balsa.raft.storage.file.directory.CommitFile;
 import io.balsa.raft.storage.file.directory.FileWatch;
 import io.balsa.raft.storage.file.directory.StoredIdentity;
 import io.balsa.raft.storage.file.io.Closing;
@@ -27,6 +30,7 @@ public record OpenStore(
         Recovery recovery,
         StoredIdentity identity,
         HardStateFile hardState,
+        CommitFile commits,
         StoredLog log,
         Snapshots snapshots,
         Scrubber scrubber,
@@ -49,6 +53,25 @@ public record OpenStore(
     public void writeHardState(HardState next) throws IOException {
         if (!next.equals(hardState.state())) {
             hardState.write(next, log.synced());
+        }
+    }
+
+    public CommitRecord commitRecord() {
+        return commits.get(CommitFile.ONLY_GROUP, state.identity().storeId());
+    }
+
+    public void writeCommitRecord(CommitRecord record) throws IOException {
+        commits.put(CommitFile.ONLY_GROUP, state.identity().storeId(), record);
+        commits.sync(CommitFile.ONLY_GROUP);
+    }
+
+    /** Writes the repair marker, unless it already records a position that is as up-to-date. */
+    public void beginRepair(Disk disk, LogPosition promised) throws IOException {
+        watch.check(); // check first: the directory may have been replaced by another store's
+        if (RepairMarker.read(disk, state.identity(), hardState.state().currentTerm())
+                .filter(earlier -> earlier.promised().isAtLeastAsUpToDateAs(promised))
+                .isEmpty()) {
+            new RepairMarker(promised, RepairMarker.Phase.WRITABLE).write(disk, state.identity());
         }
     }
 

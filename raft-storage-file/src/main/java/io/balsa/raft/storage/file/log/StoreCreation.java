@@ -6,6 +6,7 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.directory.CommitFile;
 import io.balsa.raft.storage.file.directory.FileNames;
 import io.balsa.raft.storage.file.directory.IdentityFile;
 import io.balsa.raft.storage.file.directory.NewFile;
@@ -65,6 +66,7 @@ public final class StoreCreation {
      * that covers {@code base} must already be prepared.
      */
     void create(IdentityFile identity, LogPosition base, long segmentBytes) throws IOException {
+        CommitFile.deleteLeftover(disk);
         HardStateFile.prepare(disk, identity.identity(), new HardState(base.term(), Optional.empty()));
         SegmentHeader header = new SegmentHeader(identity.identity(), 0, base, 0);
         NewFile.prepare(disk, FIRST_SEGMENT, header.encode(), Preallocation.initialSegmentBytes(segmentBytes))

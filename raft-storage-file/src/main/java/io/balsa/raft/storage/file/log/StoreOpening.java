@@ -9,6 +9,7 @@ import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.Recovery;
+import io.balsa.raft.storage.file.directory.CommitFile;
 import io.balsa.raft.storage.file.directory.FileNames;
 import io.balsa.raft.storage.file.directory.FileWatch;
 import io.balsa.raft.storage.file.directory.IdentityFile;
@@ -75,7 +76,11 @@ public final class StoreOpening {
             disk.createDirectory();
             opening.open.push(StoreDirectory.lock(disk));
             opening.watch.watch(FileNames.LOCK);
-            return opening.recover(opening.findOrCreate(new IdentityFile(requested, initialMembership)));
+            FoundIdentity found = opening.findOrCreate(new IdentityFile(requested, initialMembership));
+            CommitFile commits =
+                    new CommitFile(disk, found.identity().identity().storeId());
+            opening.open.push(commits);
+            return opening.recover(found, commits);
         } catch (IOException | RuntimeException | Error e) {
             Closing.after(e, () -> Closing.all(opening.open));
             throw e;
@@ -97,7 +102,7 @@ public final class StoreOpening {
         return new FoundIdentity(IdentityFile.read(disk), /* created= */ true, deletedFiles);
     }
 
-    private OpenStore recover(FoundIdentity found) throws IOException {
+    private OpenStore recover(FoundIdentity found, CommitFile commits) throws IOException {
         NodeIdentity identity = found.identity().identity();
         List<String> files = disk.list();
         HardStateFile hardState = openHardState(disk, identity, files);
@@ -139,12 +144,12 @@ public final class StoreOpening {
         StoredState state = stateOf(found.identity(), hardState.state(), log.summary(), snapshots.newest(), promised);
         StoredIdentity identityFile = new StoredIdentity(disk, found.identity());
         Snapshots.Owner owner = new SnapshotOwner(identityFile, stored);
-        Snapshots openSnapshots =
-                new Snapshots(disk, identity, settings.snapshotsToKeep(), snapshots.published(), owner);
-        open.push(openSnapshots);
-        Scrubber scrubber = new Scrubber(disk, identity, stored, openSnapshots, settings.scrubBytesPerSecond());
+        Snapshots kept = new Snapshots(disk, identity, settings.snapshotsToKeep(), snapshots.published(), owner);
+        open.push(kept);
+        Scrubber scrubber = new Scrubber(disk, identity, stored, kept, settings.scrubBytesPerSecond());
         open.push(scrubber);
-        return new OpenStore(state, recovery, identityFile, hardState, stored, openSnapshots, scrubber, watch, open);
+        commits.open(1);
+        return new OpenStore(state, recovery, identityFile, hardState, commits, stored, kept, scrubber, watch, open);
     }
 
     /**

@@ -77,6 +77,11 @@ public final class Catalog implements Closeable {
         return deleting.stream().collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** The number of groups, including deleted ones. */
+    int size() {
+        return entries.size();
+    }
+
     long durableVersion() {
         return durableVersion;
     }

@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param epoch a counter that increases whenever the group's whole log is dropped, which includes a deletion. Log
  *     records with another epoch are ignored
  * @param base the log begins after this position
- * @param promised the log's last position before corruption destroyed entries; zero if none were lost
+ * @param promised the log's last position before it lost entries; zero if none were lost
  * @param syncedSnapshot the index of a snapshot whose directory entry is known to be durable, or {@link #DISCARDING}
  * @param replica the group's identity and initial membership on this host; empty if the group was deleted
  */

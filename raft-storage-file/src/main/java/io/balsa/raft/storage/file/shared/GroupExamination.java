@@ -1,11 +1,13 @@
 package io.balsa.raft.storage.file.shared;
 
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.StoreReport;
+import io.balsa.raft.storage.file.directory.CommitFile;
 import io.balsa.raft.storage.file.directory.IdentityFile;
 import io.balsa.raft.storage.file.directory.InspectedDisk;
 import io.balsa.raft.storage.file.directory.SharedNames;
@@ -51,6 +53,10 @@ public final class GroupExamination {
 
     public IdentityFile identityFile() {
         return owner;
+    }
+
+    public CommitRecord commitRecord() throws IOException {
+        return new CommitFile(disk, host.storeId()).get(id, owner.identity().storeId());
     }
 
     public InspectedDisk directory() {

@@ -3,6 +3,7 @@ package io.balsa.raft.storage.file.shared;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.host.StagedCreation;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
@@ -75,6 +76,7 @@ public final class GroupStorage implements Storage, StagedCreation, Snapshots.Ow
             store.catalog.entry(id).identityFile().requireOwner(directory, identity);
             GroupOpening opening = new GroupOpening(store, index, directory, request);
             StoredState state = opening.recover(); // also commits a creation
+            store.commits.reserve(store.catalog.size());
             opened = new Opened(
                     index,
                     new Snapshots(
@@ -129,8 +131,28 @@ public final class GroupStorage implements Storage, StagedCreation, Snapshots.Ow
     }
 
     @Override
+    public void beginRepair(LogPosition promised) {
+        store.writer.requireCatalogVersion(requireOpen().index.update(entry -> entry.withPromisedAtLeast(promised)));
+    }
+
+    @Override
     public void finishRepair() {
         store.writer.requireCatalogVersion(requireOpen().index.update(entry -> entry.withPromised(LogPosition.ZERO)));
+    }
+
+    @Override
+    public CommitRecord commitRecord() {
+        requireOpen();
+        return store.commits.get(id, store.storeIdOf(id));
+    }
+
+    @Override
+    public void writeCommitRecord(CommitRecord record) {
+        requireOpen();
+        store.commits.put(id, store.storeIdOf(id), record);
+        if (record.contradictedEnd().index() > 0) {
+            store.context.latch().run("write the commit records", () -> store.commits.sync(id));
+        }
     }
 
     @Override

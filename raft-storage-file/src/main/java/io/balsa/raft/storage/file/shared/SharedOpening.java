@@ -6,6 +6,7 @@ import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.directory.CommitFile;
 import io.balsa.raft.storage.file.directory.FileNames;
 import io.balsa.raft.storage.file.directory.FileStamp;
 import io.balsa.raft.storage.file.directory.FileWatch;
@@ -40,6 +41,7 @@ public final class SharedOpening {
     private final CatalogImage image;
     private final WalReplay replay;
     private final Catalog catalog;
+    private final CommitFile commits;
     private final WalSegments segments;
     private final GroupDirectories directories;
 
@@ -53,6 +55,7 @@ public final class SharedOpening {
             throw CatalogImage.lost(disk);
         }
         catalog = new Catalog(context, image);
+        commits = new CommitFile(disk, context.host().storeId());
         segments = new WalSegments(disk, context.host().storeId());
         directories = new GroupDirectories(disk, files, context.latch());
     }
@@ -88,6 +91,7 @@ public final class SharedOpening {
             context.watch().expectIdentityIn(identityFile);
             SharedOpening opening = new SharedOpening(context);
             open.push(opening.catalog);
+            open.push(opening.commits);
             open.push(opening.segments);
             return opening.recover(open.getLast());
         } catch (IOException | RuntimeException | Error e) {
@@ -111,6 +115,7 @@ public final class SharedOpening {
         for (String name : leftovers) {
             disk.delete(name);
         }
+        CommitFile.deleteLeftover(disk);
         disk.syncDirectory();
         StoreDirectory.deleteTemporaryFiles(disk);
         ByteBuffer identity =
@@ -160,9 +165,10 @@ public final class SharedOpening {
         catalog.onLogSynced(end);
         catalog.rewrite();
         removeSegmentsBefore(discardsLog ? end.segment() : image.start().segment());
+        commits.open(catalog.size());
         WalWriter writer =
                 new WalWriter(context, catalog, segments, end, discardsLog ? List.of() : replay.unsummarized());
-        SharedStore store = new SharedStore(context, catalog, segments, writer, directories, lock);
+        SharedStore store = new SharedStore(context, catalog, commits, segments, writer, directories, lock);
         logs.forEach(store::addIndex);
         replay.corruption().keySet().forEach(store.collector::onCorruptSegment);
         Stream.concat(replay.corruption().values().stream(), replay.unattributedCorruption().stream())

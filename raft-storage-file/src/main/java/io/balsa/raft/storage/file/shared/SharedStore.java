@@ -1,11 +1,13 @@
 package io.balsa.raft.storage.file.shared;
 
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.directory.CommitFile;
 import io.balsa.raft.storage.file.directory.IdentityFile;
 import io.balsa.raft.storage.file.io.Closing;
 import io.balsa.raft.storage.file.io.IoErrors;
@@ -31,6 +33,7 @@ public final class SharedStore implements Closeable {
 
     public final StoreContext context;
     public final Catalog catalog;
+    public final CommitFile commits;
     final WalSegments segments;
     final WalWriter writer;
     final GroupDirectories directories;
@@ -46,12 +49,14 @@ public final class SharedStore implements Closeable {
     SharedStore(
             StoreContext context,
             Catalog catalog,
+            CommitFile commits,
             WalSegments segments,
             WalWriter writer,
             GroupDirectories directories,
             Closeable lock) {
         this.context = context;
         this.catalog = catalog;
+        this.commits = commits;
         this.segments = segments;
         this.writer = writer;
         this.directories = directories;
@@ -114,9 +119,15 @@ public final class SharedStore implements Closeable {
             throw new IllegalStateException(
                     "group " + group + " cannot be deleted: it is " + (index == null ? "not stored" : "open"));
         }
+        long storeId = storeIdOf(group);
         catalog.commit(index.update(entry -> entry.tombstone(CatalogEntry.State.DELETING)));
+        commits.put(group, storeId, CommitRecord.NONE);
         indexes.remove(group);
         deleteFiles(group);
+    }
+
+    long storeIdOf(int group) {
+        return catalog.entry(group).identityFile().identity().storeId();
     }
 
     public void finishDeletion(int group) {
@@ -200,6 +211,7 @@ public final class SharedStore implements Closeable {
     public void close() throws IOException {
         try (lock;
                 catalog;
+                commits;
                 segments;
                 writer;
                 scrubber) {
@@ -210,6 +222,7 @@ public final class SharedStore implements Closeable {
                 writer.finish();
                 indexes.values().forEach(GroupIndex::recordBase);
                 catalog.commitAll();
+                commits.syncUnlessFull();
             }
         } finally {
             context.latch().fail(new StorageException("it is closed"));
