@@ -106,7 +106,15 @@ final class RunningTransport {
         tls.ifPresent(layer -> layer.startAs(self, refusals::onRefused));
         ConnectionCheck check = new ConnectionCheck(tls, options.security().plainAllowed());
         HelloHandler hello = new HelloHandler(
-                self, options.protocols(), check, refusals, sessions, streams, duplicates, links::onAccepted);
+                self,
+                options.protocols(),
+                check,
+                refusals,
+                sessions,
+                streams,
+                duplicates,
+                links::onAccepted,
+                () -> links.status().size());
         StreamHandler stream = new StreamHandler(
                 refusals,
                 check,

@@ -77,6 +77,25 @@ class MountedTest {
     }
 
     @Test
+    @DisplayName("carries every lane with only two threads for its peer")
+    void fitsASmallPool() throws Exception {
+        HttpServer server = HttpServer.create(loopback(), 0);
+        ExecutorService pool = Executors.newFixedThreadPool(2);
+        server.setExecutor(pool);
+        try (HttpTransport mounted = HttpTransport.builder().mounted().build();
+                Server two = Server.start(2)) {
+            serve(server, mounted);
+            mounted.start(SELF, recorder);
+            connect(mounted, server, two);
+
+            awaitBothWays(mounted, two);
+        } finally {
+            server.stop(0);
+            pool.shutdownNow();
+        }
+    }
+
+    @Test
     @DisplayName("configures the server's TLS")
     void sharesASecuredServer() throws Exception {
         Path secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(2));

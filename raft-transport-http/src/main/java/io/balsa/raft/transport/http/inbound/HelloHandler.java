@@ -9,7 +9,9 @@ import io.balsa.raft.transport.http.wire.Hello;
 import io.balsa.raft.transport.http.wire.ProtocolRange;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * Accepts or refuses hellos (handshakes) and probes, which are hellos that ask about an existing stream. Thread-safe.
@@ -25,6 +27,8 @@ public final class HelloHandler {
     /** The JDK thread that serves all requests if the server has no executor. A single stream would block it. */
     private static final String DISPATCHER_THREAD = "HTTP-Dispatcher";
 
+    private static final int THREADS_PER_PEER = 5;
+
     private final NodeIdentity self;
     private final ProtocolRange protocols;
     private final ConnectionCheck check;
@@ -32,6 +36,7 @@ public final class HelloHandler {
     private final InboundStreams streams;
     private final DuplicateProcesses duplicates;
     private final Consumer<Hello> onAccepted;
+    private final IntSupplier peers;
     private final KnownStores stores = new KnownStores();
     private final RefusalLog refusals;
 
@@ -43,7 +48,8 @@ public final class HelloHandler {
             Sessions sessions,
             InboundStreams streams,
             DuplicateProcesses duplicates,
-            Consumer<Hello> onAccepted) {
+            Consumer<Hello> onAccepted,
+            IntSupplier peers) {
         this.self = self;
         this.protocols = protocols;
         this.check = check;
@@ -52,6 +58,7 @@ public final class HelloHandler {
         this.streams = streams;
         this.duplicates = duplicates;
         this.onAccepted = onAccepted;
+        this.peers = peers;
     }
 
     void handle(HttpExchange exchange) throws IOException {
@@ -113,6 +120,13 @@ public final class HelloHandler {
                 .map(session -> new Refusal(Hello.WRONG_PEER, NO_ACTIVE_STREAM));
     }
 
+    /** Whether the application's pool is smaller than documented. A control stream could then take its last thread. */
+    private boolean lacksThreads(HttpExchange exchange) {
+        return exchange.getHttpContext().getServer().getExecutor() instanceof ThreadPoolExecutor pool
+                && (pool.getQueue().remainingCapacity() == 0 ? pool.getMaximumPoolSize() : pool.getCorePoolSize())
+                        < THREADS_PER_PEER * Math.max(1, peers.getAsInt());
+    }
+
     private void refuse(HttpExchange exchange, Refusal refusal, String client) throws IOException {
         if (refusal.reason().equals(NO_ACTIVE_STREAM)) {
             LOG.debug("{}: {} must reconnect: {}", self.node(), client, refusal.reason());
@@ -136,7 +150,8 @@ public final class HelloHandler {
         headers.set(Hello.STORE, Hello.hex(self.storeId()));
         protocols
                 .highestCommon(hello.protocols())
-                .ifPresent(chosen -> headers.set(Hello.PROTOCOL, Integer.toString(chosen)));
+                .ifPresent(chosen -> headers.set(
+                        Hello.PROTOCOL, Integer.toString(lacksThreads(exchange) ? protocols.lowest() : chosen)));
         if (hello.session().isEmpty()) {
             headers.set(Hello.SESSION, Hello.hex(sessions.open(hello)));
         }
