@@ -307,6 +307,16 @@ class OverloadTest {
     }
 
     @Test
+    void aLeaderWhoseEntriesReachNoFollowerReportsIt() {
+        start(SteppedNode.config());
+        cluster.loses = message -> message instanceof AppendEntries;
+        propose(leader, 1);
+        run(5500, 0);
+
+        assertThat(cluster.node(leader).health().has(Kind.PEER_LAGS)).isTrue();
+    }
+
+    @Test
     void aFollowerWhoseReadsTimeOutIsNotReady() {
         start(SteppedNode.config());
         cluster.loses = message -> message.from().value() == follower();

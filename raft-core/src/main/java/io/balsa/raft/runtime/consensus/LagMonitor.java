@@ -85,12 +85,12 @@ public final class LagMonitor implements Duty {
     @Override
     public void poll(Cycle cycle) {
         unapplied.update(Math.max(core.commitIndex(), catchUp.leaderCommit()), apply.appliedIndex(), cycle.nowNanos());
-        long replicatedIndex = core.commitIndex();
+        long replicatedIndex = core.lastIndex();
         List<PeerProgress> followers = members.followers();
         for (int i = 0; i < followers.size(); i++) {
             replicatedIndex = Math.min(replicatedIndex, followers.get(i).matchIndex());
         }
-        unreplicated.update(core.commitIndex(), replicatedIndex, cycle.nowNanos());
+        unreplicated.update(core.lastIndex(), replicatedIndex, cycle.nowNanos());
 
         // A leader answers no read before it has committed an entry of its term.
         boolean awaitsFirstCommit =
