@@ -254,11 +254,12 @@ final class Candidacy {
                 : 0;
     }
 
-    /** Whether this server is a voter with its original store, a complete log and a responsive disk. */
+    /** Whether this server is a voter with its original store, a complete and uncontradicted log, and a responsive disk. */
     private boolean isFitVoter() {
         return isVoter()
                 && !hasLostStore()
                 && !log.isUnderRepair()
+                && !core.isContradicted()
                 && !core.disk().isSlow(core.nowNanos());
     }
 

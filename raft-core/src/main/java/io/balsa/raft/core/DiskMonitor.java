@@ -48,6 +48,10 @@ final class DiskMonitor {
         }
     }
 
+    boolean isWritingHardState() {
+        return !hardStates.isEmpty();
+    }
+
     /** How long the oldest pending write of the term and vote has waited; 0 if there is none. */
     long hardStateWaitNanos(long nowNanos) {
         return hardStates.isEmpty() ? 0 : nowNanos - hardStates.firstValue();

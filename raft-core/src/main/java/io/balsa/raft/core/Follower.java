@@ -36,6 +36,7 @@ final class Follower extends Role {
     private @Nullable Membership cachedMembership; // cachedIsVoter was computed from it
     private boolean cachedIsVoter;
     private long verifiedIndex; // the log is known to match the leader's up to here
+    private long acknowledgedIndex; // according to the leader's heartbeats, this server has stored its log up to here
     private long readIndex; // the highest read index from this term's leader; the log may not reach it yet
 
     Follower(RaftCore core, @Nullable NodeId leader, long electionDeadlineNanos) {
@@ -155,6 +156,10 @@ final class Follower extends Role {
 
         // "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm."
         if (!log.contains(request.previous())) {
+            if (request.previous().index() > 0) {
+                log.compareWithCommitted(request.previous());
+                onMissing(request.previous().index());
+            }
             reject(request);
             return;
         }
@@ -163,6 +168,7 @@ final class Follower extends Role {
         // new entries not already in the log."
         long deletedFrom = log.merge(request.runs());
         core.outbox().dropAcknowledgementsFrom(deletedFrom);
+        onMissing(deletedFrom);
 
         // "Set commitIndex = min(leaderCommit, index of last new entry)." The log's own last index would be wrong:
         // entries after the new ones may come from a deposed leader.
@@ -174,7 +180,7 @@ final class Follower extends Role {
 
     private void follow(NodeId sender) {
         if (leader != null && !leader.equals(sender)) {
-            throw new SafetyViolation(leader + " and " + sender + " both lead term " + core.currentTerm());
+            throw SafetyViolation.contradiction(leader + " and " + sender + " both lead term " + core.currentTerm());
         }
         if (leader == null) {
             setLeader(sender);
@@ -191,26 +197,34 @@ final class Follower extends Role {
 
     /**
      * Rejects the request with a hint at where the logs may still match, so that the leader can skip a whole term at a
-     * time (section 3.5).
+     * time (section 3.5). During a repair the leader takes the hint as its match index, so the hint skips a conflicting tail.
      */
     private void reject(AppendEntries request) {
         LogPosition previous = request.previous();
-        LogPosition hint = log.lastPositionWithin(previous.index(), previous.term());
+        boolean skipsTail = log.isUnderRepair() && previous.index() <= log.lastIndex();
+        LogPosition hint = log.lastPositionWithin(skipsTail ? log.commitIndex() : previous.index(), previous.term());
         core.send(new AppendEntriesRejected(
                 core.currentTerm(), core.self(), request.from(), previous.index(), hint, log.isUnderRepair()));
+    }
+
+    /** Begins a repair if the log lacks the leader's entry at an index that this server has acknowledged (ADR 133). */
+    private void onMissing(long index) {
+        if (index <= acknowledgedIndex && !log.isUnderRepair()) {
+            log.beginRepair(core.currentTerm());
+        }
     }
 
     /**
      * Reports lost entries without waiting for an AppendEntries, which an idle leader would never send. The report rejects nothing,
      * because the heartbeat may have overtaken the entries that repair the loss.
      */
-    private void reportLostEntries(NodeId leader) {
+    private void reportLostEntries(NodeId leader, long afterIndex) {
         core.send(new AppendEntriesRejected(
                 core.currentTerm(),
                 core.self(),
                 leader,
                 AppendEntriesRejected.NO_REQUEST,
-                log.last(),
+                log.positionAt(afterIndex),
                 /* lost= */ true));
     }
 
@@ -231,10 +245,17 @@ final class Follower extends Role {
                 request.round(),
                 core.storeId(),
                 core.candidacy().leasePromiseNanos()));
-        if (log.isUnderRepair()) {
-            reportLostEntries(request.from());
-            repair.sendRequest(request.from());
+        if (!core.hasNewStore()) {
+            acknowledgedIndex = Math.max(acknowledgedIndex, request.leaderCommit());
         }
+        onMissing(log.lastIndex() + 1);
+        if (acknowledgedIndex > Math.max(matchingIndex, log.commitIndex())) {
+            // The log is too short, or its tail may conflict. The leader's next probe shows whether it does.
+            reportLostEntries(request.from(), Math.min(log.lastIndex(), acknowledgedIndex - 1));
+        } else if (log.isUnderRepair()) {
+            reportLostEntries(request.from(), log.lastIndex());
+        }
+        repair.sendRequest(request.from());
         round = Math.max(round, request.round());
     }
 
@@ -257,12 +278,14 @@ final class Follower extends Role {
         follow(request.from());
         SnapshotInfo snapshot = request.snapshot();
         log.compareWithCommitted(snapshot.last());
+        request.terms().boundaries().forEach(log::compareWithCommitted);
         if (log.contains(snapshot.last())) {
             log.commitTo(snapshot.index());
         }
         if (snapshot.index() <= log.commitIndex()) {
             accept(request.from(), log.commitIndex());
         } else {
+            onMissing(snapshot.index());
             store(request);
         }
     }

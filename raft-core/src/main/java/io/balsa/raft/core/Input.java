@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.SnapshotBytes;
+import io.balsa.raft.message.TermStarts;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -161,8 +162,13 @@ public sealed interface Input {
      *
      * @param load the request
      * @param data empty if the snapshot was deleted or is unreadable
+     * @param terms sent with the chunk
      */
-    record ChunkLoaded(Load.Chunk load, Optional<SnapshotBytes> data) implements Input {
+    record ChunkLoaded(Load.Chunk load, Optional<SnapshotBytes> data, TermStarts terms) implements Input {
+        public ChunkLoaded(Load.Chunk load, Optional<SnapshotBytes> data) {
+            this(load, data, TermStarts.NONE);
+        }
+
         @Override
         public void dispatch(Handler handler) {
             handler.onChunkLoaded(this);

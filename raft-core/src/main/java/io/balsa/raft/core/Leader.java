@@ -450,7 +450,7 @@ final class Leader extends Role {
     }
 
     private SafetyViolation twoLeaders(NodeId other) {
-        return new SafetyViolation(core.self() + " and " + other + " both lead term " + core.currentTerm());
+        return SafetyViolation.contradiction(core.self() + " and " + other + " both lead term " + core.currentTerm());
     }
 
     @Override

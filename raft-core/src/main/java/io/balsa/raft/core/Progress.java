@@ -314,6 +314,11 @@ final class Progress {
         return true;
     }
 
+    /** Whether the probe follows this index, which the follower has acknowledged. Repeating that probe cannot help. */
+    boolean isProbingMatch(long index) {
+        return mode == Mode.PROBE && index > 0 && index == matchIndex && nextIndex == index + 1;
+    }
+
     /**
      * Records that the follower has lost acknowledged entries after {@code lastIndex}.
      *

@@ -8,6 +8,7 @@ import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.RemovalInquiry;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StoredState;
@@ -47,6 +48,8 @@ public final class RaftCore implements Input.Handler {
     private Role role;
     private boolean quiescent;
     private boolean crowded;
+    private boolean newStore;
+    private boolean contradicted;
     private long nowNanos;
     private long lastReadyNumber;
 
@@ -97,6 +100,17 @@ public final class RaftCore implements Input.Handler {
         }
     }
 
+    /**
+     * Starts from the store's commit record (ADR 133). Call before the first step.
+     *
+     * @param isNewStore whether this start created the store, so that anything acknowledged before belongs to another store
+     */
+    public void recall(CommitRecord record, boolean isNewStore) {
+        newStore = isNewStore;
+        log.recall(record.committed());
+        contradicted = record.isContradicted(log.last());
+    }
+
     // --- input and output ---
 
     /**
@@ -117,7 +131,7 @@ public final class RaftCore implements Input.Handler {
         snapshots.compact(role);
         return hardStateUnwritten
                 || log.hasUnwritten()
-                || log.hasUnwrittenRepairEnd()
+                || log.hasUnwrittenRepair()
                 || log.hasNewlyCommitted()
                 || !outbox.isEmpty()
                 || snapshots.hasChunkToStore();
@@ -134,7 +148,7 @@ public final class RaftCore implements Input.Handler {
         Ready ready = new Ready(
                 number,
                 outboxEmpty ? List.of() : outbox.takeMessages(),
-                new Ready.Metadata(toWrite, log.takeRepairEnd()),
+                new Ready.Metadata(toWrite, log.takeRepair()),
                 log.takeUnwritten(number),
                 outboxEmpty ? List.of() : outbox.takeMessagesAfterSync(currentTerm()),
                 outboxEmpty ? List.of() : outbox.takeLoads(),
@@ -263,6 +277,19 @@ public final class RaftCore implements Input.Handler {
     /** The highest index that is durable on this server. */
     public long durableIndex() {
         return log.durableIndex();
+    }
+
+    /**
+     * The index for a commit record; 0 if none may be written now. The term must be durable first. Otherwise a crash could leave the
+     * server following a deposed leader that lacks the entry (figure 3.7).
+     */
+    public long recordableCommitIndex() {
+        return hardStateUnwritten || disk.isWritingHardState() ? 0 : log.durableCommitIndex();
+    }
+
+    /** Whether a leader contradicted this log before the start. The server then never campaigns, and must be given no message. */
+    public boolean isContradicted() {
+        return contradicted;
     }
 
     /** Whether a leader's snapshot is about to replace the log, and that is not durable yet. */
@@ -601,6 +628,10 @@ public final class RaftCore implements Input.Handler {
 
     Bootstrapping.FirstEntry firstEntry() {
         return bootstrapping.firstEntry();
+    }
+
+    boolean hasNewStore() {
+        return newStore;
     }
 
     boolean bootstrapsAutomatically() {

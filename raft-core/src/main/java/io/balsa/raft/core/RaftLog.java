@@ -24,7 +24,7 @@ final class RaftLog {
     private final RecentEntries recent;
     private final MembershipHistory memberships;
     private final PendingValues writes = new PendingValues(); // the last index written, by Ready number
-    private final long recoveredCommitIndex; // of the snapshot from which the server started
+    private long recoveredCommitIndex; // of the snapshot from which the server started; 0 if a commit record covers it
     private List<EntryRun> unwritten = List.of();
     private Optional<SnapshotInfo> snapshot;
     private long restorableIndex; // the index of the latest snapshot taken or installed here
@@ -34,8 +34,8 @@ final class RaftLog {
     private long durableIndex;
     private long commitIndex;
     private long deliveredIndex; // the commit index that was last passed to the state machine
-    private LogPosition repairTarget; // where the log ended before corruption; ZERO unless under repair
-    private boolean repairEndUnwritten;
+    private LogPosition repairTarget; // where the log ended before the loss; ZERO unless under repair
+    private Optional<LogPosition> unwrittenRepair = Optional.empty();
     private SortedMap<NodeId, Long> initialStores = Collections.emptySortedMap();
 
     RaftLog(StoredState stored, long recentBytes) {
@@ -77,7 +77,7 @@ final class RaftLog {
     }
 
     /**
-     * Whether acknowledged entries were lost to corruption and have not been replaced yet. A leader resends every entry
+     * Whether acknowledged entries were lost and have not been replaced yet. A leader resends every entry
      * that is committed or that it counts as stored here, so the repair is complete once the log is as up-to-date as it
      * was before (section 3.6.1).
      */
@@ -90,20 +90,27 @@ final class RaftLog {
         return repairTarget.index() == Long.MAX_VALUE;
     }
 
+    /** Begins a repair of unknown extent. Any entry up to this term may be missing. */
+    void beginRepair(long term) {
+        repairTarget = new LogPosition(Long.MAX_VALUE, term);
+        unwrittenRepair = Optional.of(repairTarget);
+    }
+
     /** Ends a repair of unknown extent: see {@link RepairBound}. */
     void finishRepair() {
         repairTarget = LogPosition.ZERO;
-        repairEndUnwritten = true;
+        unwrittenRepair = Optional.of(repairTarget);
     }
 
-    boolean hasUnwrittenRepairEnd() {
-        return repairEndUnwritten;
+    boolean hasUnwrittenRepair() {
+        return unwrittenRepair.isPresent();
     }
 
-    boolean takeRepairEnd() {
-        boolean ended = repairEndUnwritten;
-        repairEndUnwritten = false;
-        return ended;
+    /** See {@link Ready.Metadata#repair}. */
+    Optional<LogPosition> takeRepair() {
+        Optional<LogPosition> taken = unwrittenRepair;
+        unwrittenRepair = Optional.empty();
+        return taken;
     }
 
     private void endRepairIfCaughtUp() {
@@ -273,7 +280,8 @@ final class RaftLog {
 
     private void truncateFrom(long index) {
         if (index <= commitIndex) {
-            throw new SafetyViolation("entry " + index + " is to be replaced but is committed up to " + commitIndex);
+            throw SafetyViolation.contradiction(
+                    "entry " + index + " is to be replaced but is committed up to " + commitIndex);
         }
         terms.truncateFrom(index);
         recent.truncateFrom(index);
@@ -293,10 +301,24 @@ final class RaftLog {
         commitIndex = Math.max(commitIndex, index);
     }
 
+    /** Commits up to a recorded position, if the log contains it. The term in which it was committed is durable. */
+    void recall(LogPosition committed) {
+        if (committed.index() >= recoveredCommitIndex && contains(committed)) {
+            commitTo(committed.index());
+            recoveredCommitIndex = 0;
+        }
+    }
+
+    /** The highest durable index that is known to have been committed in the current term or before; 0 if there is none. */
+    long durableCommitIndex() {
+        long index = Math.min(commitIndex, durableIndex);
+        return commitIndex == recoveredCommitIndex || isInstalling() || index < baseIndex() ? 0 : index;
+    }
+
     /**
      * Checks that a leader's entries match the committed ones where they overlap (section 3.6.3). A mismatch means that
      * there are two histories, and an acknowledgement would be false. Terms never decrease, so it is enough to check
-     * both ends of each run. Compacted entries cannot be checked.
+     * both ends of each run.
      */
     void compareWithCommitted(LogPosition previous, List<EntryRun> runs) {
         firstConflict(previous, runs).ifPresent(this::compareWithCommitted);
@@ -307,6 +329,7 @@ final class RaftLog {
         for (EntryRun run : runs) {
             long first = Math.max(run.firstIndex(), baseIndex());
             long last = Math.min(run.lastIndex(), commitIndex);
+            ends.add(new LogPosition(run.firstIndex(), run.term()));
             if (first <= last) {
                 ends.add(new LogPosition(first, run.term()));
                 ends.add(new LogPosition(last, run.term()));
@@ -315,8 +338,12 @@ final class RaftLog {
         return ends.stream().filter(this::conflictsWithCommitted).findFirst();
     }
 
+    /** Outside the committed entries that are still in the log, only the order of the terms can be checked. */
     private boolean conflictsWithCommitted(LogPosition sent) {
-        return sent.index() <= commitIndex && covers(sent.index()) && termAt(sent.index()) != sent.term();
+        if (sent.index() > commitIndex) {
+            return sent.term() < termAt(commitIndex);
+        }
+        return covers(sent.index()) ? sent.term() != termAt(sent.index()) : sent.term() > termAt(baseIndex());
     }
 
     /**
@@ -326,7 +353,6 @@ final class RaftLog {
      */
     boolean isFromDeposedLeader(AppendEntries request) {
         return commitIndex == recoveredCommitIndex
-                && request.previous().index() < commitIndex
                 && request.leaderCommit() < commitIndex
                 && request.term() > termAt(commitIndex)
                 && firstConflict(request.previous(), request.runs()).isPresent();
@@ -335,7 +361,8 @@ final class RaftLog {
     /** Checks one position against the committed log. */
     void compareWithCommitted(LogPosition sent) {
         if (conflictsWithCommitted(sent)) {
-            throw new SafetyViolation("entry " + positionAt(sent.index()) + " is committed, and a leader has " + sent);
+            LogPosition own = positionAt(Math.max(baseIndex(), Math.min(sent.index(), commitIndex)));
+            throw SafetyViolation.contradiction("entry " + own + " is committed, and a leader has " + sent);
         }
     }
 

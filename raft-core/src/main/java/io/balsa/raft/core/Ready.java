@@ -6,6 +6,7 @@ import io.balsa.raft.message.AfterSync;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogPosition;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,9 +48,9 @@ public record Ready(
      * The persistent state other than the log.
      *
      * @param hardState empty if it is unchanged
-     * @param endsRepair whether the storage is to record that its log is complete again
+     * @param repair the target of a repair that begins, or {@link LogPosition#ZERO} if the log is complete again; otherwise empty
      */
-    public record Metadata(Optional<HardState> hardState, boolean endsRepair) {}
+    public record Metadata(Optional<HardState> hardState, Optional<LogPosition> repair) {}
 
     /**
      * A server's state at one moment.
@@ -66,9 +67,14 @@ public record Ready(
         return metadata.hardState;
     }
 
+    /** See {@link Metadata#repair}. */
+    public Optional<LogPosition> repair() {
+        return metadata.repair;
+    }
+
     /** Whether to record the end of a repair. */
     public boolean endsRepair() {
-        return metadata.endsRepair;
+        return repair().isPresent() && repair().get().equals(LogPosition.ZERO);
     }
 
     /** The server's role. */
@@ -99,7 +105,7 @@ public record Ready(
     /** Whether there is anything to write. */
     public boolean mustSync() {
         return hardState().isPresent()
-                || endsRepair()
+                || repair().isPresent()
                 || !entries.isEmpty()
                 || snapshots.install().isPresent();
     }

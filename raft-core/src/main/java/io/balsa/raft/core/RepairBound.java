@@ -7,7 +7,7 @@ import io.balsa.raft.storage.LogPosition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a follower's log repair when the storage does not know how many entries were lost (ADR 30). Without this, the
+ * Ends a follower's log repair when the number of lost entries is unknown (ADR 30). Without this, the
  * repair would end only with an entry of a later term. Each instance is used with only one leader.
  *
  * <p>The follower asks for the leader's last position, the <em>bound</em>. A leader only appends, so the bound is at or

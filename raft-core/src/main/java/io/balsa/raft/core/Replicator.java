@@ -246,7 +246,14 @@ final class Replicator {
             }
             LogPosition possibleMatch =
                     log.lastPositionWithin(reply.hint().index(), reply.hint().term());
-            follower.onRejected(reply.rejectedIndex(), possibleMatch.index());
+            if (follower.isProbingMatch(reply.rejectedIndex())) {
+                // The follower lacks what it acknowledged. Heartbeats must still tell it of the committed part of that
+                // loss.
+                follower.onEntriesLost(
+                        Math.max(log.commitIndex(), Math.min(possibleMatch.index(), reply.rejectedIndex() - 1)));
+            } else {
+                follower.onRejected(reply.rejectedIndex(), possibleMatch.index());
+            }
         }
     }
 

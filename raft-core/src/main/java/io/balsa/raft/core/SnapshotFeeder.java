@@ -3,6 +3,7 @@ package io.balsa.raft.core;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.InstallSnapshotReply;
 import io.balsa.raft.message.SnapshotBytes;
+import io.balsa.raft.message.TermStarts;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Collection;
 
@@ -27,7 +28,7 @@ final class SnapshotFeeder {
             return;
         }
         if (transfer.isInquiryDue(core.nowNanos())) {
-            send(follower, transfer.snapshot(), transfer.received(), SnapshotBytes.NONE);
+            send(follower, transfer.snapshot(), transfer.received(), SnapshotBytes.NONE, TermStarts.NONE);
             transfer.onInquirySent(core.nowNanos());
         }
         if (isSilent(follower)) {
@@ -66,7 +67,7 @@ final class SnapshotFeeder {
             return;
         }
         if (input.data().isPresent()) {
-            send(follower, load.snapshot(), load.offset(), input.data().get());
+            send(follower, load.snapshot(), load.offset(), input.data().get(), input.terms());
             transfer.onChunkSent(input.data().get().size(), core.nowNanos());
             return;
         }
@@ -79,8 +80,8 @@ final class SnapshotFeeder {
         }
     }
 
-    private void send(Progress follower, SnapshotInfo snapshot, long offset, SnapshotBytes data) {
-        core.send(new InstallSnapshot(core.currentTerm(), core.self(), follower.id(), snapshot, offset, data));
+    private void send(Progress follower, SnapshotInfo snapshot, long offset, SnapshotBytes data, TermStarts terms) {
+        core.send(new InstallSnapshot(core.currentTerm(), core.self(), follower.id(), snapshot, offset, data, terms));
     }
 
     void onReply(Progress follower, InstallSnapshotReply reply) {

@@ -34,7 +34,7 @@
  *   <li>A <em>lease promise</em> is a follower's promise not to vote for an election timeout after a heartbeat.
  *   <li>A <em>load</em> is a read from the storage, of entries or a snapshot chunk that a follower needs.
  *   <li>A <em>store</em> is a server's storage. Its random id changes when the disk is wiped.
- *   <li>A log is <em>under repair</em> if it lost acknowledged entries to corruption and no leader has resent them yet.
+ *   <li>A log is <em>under repair</em> if it lost acknowledged entries and no leader has resent them yet.
  *   <li>A <em>host</em> runs the servers of many Raft groups. It stops the timers of an idle, <em>quiescent</em> group.
  *       It is <em>crowded</em> while many of its groups are not quiescent.
  * </ul>

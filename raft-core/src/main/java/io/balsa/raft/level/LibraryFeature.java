@@ -35,6 +35,9 @@ public enum LibraryFeature {
     FAILED_COMMANDS(5),
     /** The log can restart the result hashes (ADR 128). */
     HASH_RESTARTS(5),
+
+    /** Snapshots say where the latest terms start, so that they replace no committed entries of another history (ADR 133). */
+    TERM_STARTS(5),
     /** The SQLite adapter's guards change no stored row, and tell an application's function from a built-in one of the same name. */
     SQL_EXACT_GUARDS(5);
 

@@ -10,7 +10,7 @@ import io.balsa.raft.storage.LogPosition;
  * @param hint the highest position at which the logs may still match: neither its index nor its term exceeds that of
  *     the request's previous position. It saves a round trip per entry (section 3.5). It is zero if only the term is
  *     rejected
- * @param lost whether the follower has lost acknowledged entries to corruption. The leader must stop counting the
+ * @param lost whether the follower may have lost acknowledged entries. The leader must stop counting the
  *     entries after the hint, and resend them
  */
 public record AppendEntriesRejected(

@@ -9,8 +9,10 @@ import io.balsa.raft.storage.SnapshotInfo;
  *
  * @param offset the chunk's byte offset in the snapshot
  * @param data empty only if the snapshot is empty, or to ask how much the follower has
+ * @param terms those of the leader's committed log; none without data, or below library level 5
  */
-public record InstallSnapshot(long term, NodeId from, NodeId to, SnapshotInfo snapshot, long offset, SnapshotBytes data)
+public record InstallSnapshot(
+        long term, NodeId from, NodeId to, SnapshotInfo snapshot, long offset, SnapshotBytes data, TermStarts terms)
         implements Message {
 
     /** The maximum size of a chunk. */
@@ -18,6 +20,10 @@ public record InstallSnapshot(long term, NodeId from, NodeId to, SnapshotInfo sn
 
     public InstallSnapshot {
         data.requireChunkOf(snapshot, offset);
+    }
+
+    public InstallSnapshot(long term, NodeId from, NodeId to, SnapshotInfo snapshot, long offset, SnapshotBytes data) {
+        this(term, from, to, snapshot, offset, data, TermStarts.NONE);
     }
 
     @Override

@@ -24,7 +24,7 @@ import java.util.List;
  *           AppendEntries ends with its runs, up to the end of the frame, each encoded by {@link EntryRun};
  *           a snapshot is its position, size (u64), checksum (u32), index of its membership (u64), length of the
  *           membership (u32), the membership as encoded by {@link Membership#encode}; InstallSnapshot ends with the
- *           length of its data (u32) and the data; {@link NodeMessageCodec} has the kinds from 64 on
+ *           length of its data (u32), the data and any {@link TermStarts}; {@link NodeMessageCodec} has the kinds from 64 on
  * </pre>
  *
  * <p>{@link ReleasedEncodings} lists the messages that borrow the kind of another. Stateless and thread-safe.
@@ -140,7 +140,8 @@ public final class MessageCodec {
             case READ_REQUEST -> new ReadRequest(term, from, to, in.getLong());
             case READ_REPLY -> new ReadReply(term, from, to, in.getLong(), notNegative(in.getLong()));
             case INSTALL_SNAPSHOT ->
-                new InstallSnapshot(term, from, to, snapshot(in), notNegative(in.getLong()), chunk(in));
+                new InstallSnapshot(
+                        term, from, to, snapshot(in), notNegative(in.getLong()), chunk(in), TermStarts.decode(in));
             case INSTALL_SNAPSHOT_REPLY ->
                 new InstallSnapshotReply(term, from, to, position(in), notNegative(in.getLong()));
             case TIMEOUT_NOW -> new TimeoutNow(term, from, to);
@@ -206,12 +207,12 @@ public final class MessageCodec {
     /** Reads the data that ends a message. */
     static SnapshotBytes chunk(ByteBuffer in) {
         int size = in.getInt();
-        if (size != in.remaining()) {
+        if (size < 0 || size > in.remaining()) {
             throw new MalformedMessageException(
                     "a chunk of " + size + " bytes, but only " + in.remaining() + " remain");
         }
-        SnapshotBytes data = SnapshotBytes.of(in.slice());
-        in.position(in.limit());
+        SnapshotBytes data = SnapshotBytes.of(in.slice(in.position(), size));
+        in.position(in.position() + size);
         return data;
     }
 
@@ -372,7 +373,8 @@ public final class MessageCodec {
                     .put(snapshot);
             parts = List.of(
                     out.putLong(request.offset()).putInt(request.data().size()).flip(),
-                    request.data().buffer());
+                    request.data().buffer(),
+                    ByteBuffer.wrap(request.terms().encode()));
         }
 
         @Override

@@ -3,7 +3,7 @@ package io.balsa.raft.message;
 import io.balsa.raft.cluster.NodeId;
 
 /**
- * Asks where the leader's log ends. A follower sends it if it does not know how many entries it lost to corruption.
+ * Asks where the leader's log ends. A follower sends it if it does not know how many entries it lost.
  * Older releases drop this message.
  *
  * @param id random, so that a reply to an earlier incarnation of the sender is not mistaken for a current one

@@ -47,7 +47,6 @@ import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.feature.watch.Watchable;
 import io.balsa.raft.runtime.feature.watch.WatchedQuery;
 import io.balsa.raft.runtime.health.AddressReport;
-import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.runtime.health.TransportChecks;
 import io.balsa.raft.runtime.request.ApplyFailure;
 import io.balsa.raft.runtime.request.CommandCheck;
@@ -111,6 +110,7 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
     private final Startup startup = new Startup("node");
     private final Object lifecycle = new Object(); // held by start and close only, never by an agent
     private long phaseSinceNanos; // when the current start or stop began; guarded by lifecycle
+    private long stagedStoreId; // 0 unless the host has staged a new store
     private volatile State state = State.NEW;
     private volatile boolean halted;
     private volatile @Nullable RunningNode running;
@@ -170,6 +170,7 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
         }
         NodeIdentity identity =
                 new NodeIdentity(parts.cluster(), parts.self(), seams.random().nextLong());
+        stagedStoreId = identity.storeId();
         return stage.test(identity, Bootstrap.forNewStore(parts, identity, levels));
     }
 
@@ -186,7 +187,8 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
                 watchForRecordings();
                 // Bind first, so that a failure to listen leaves nothing on disk.
                 parts.transport().bind();
-                long storeId = seams.random().nextLong();
+                long storeId =
+                        stagedStoreId != 0 ? stagedStoreId : seams.random().nextLong();
                 RunningNode.Opened opened = RunningNode.open(
                         parts,
                         seams,
@@ -197,8 +199,7 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
                 node = opened.node();
                 StoredState stored = opened.stored();
                 parts.transport().start(stored.identity(), placement.receiverFor(node));
-                logStart(stored);
-                AddressReport.warnAtStart(parts, node.status());
+                logStart(stored, node);
                 running = node;
                 node.run(seams.scheduler(), this::onFailure, this::onEnd);
                 stateMeter.open();
@@ -229,13 +230,15 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
         }
     }
 
-    private void logStart(StoredState stored) {
+    private void logStart(StoredState stored, RunningNode node) {
         parts.log()
                 .info(
                         "term={} last={} starting with {}",
                         stored.hardState().currentTerm(),
                         stored.last(),
                         placement.isShared() ? "the settings of its host" : parts.config());
+        AddressReport.warnAtStart(parts, node.status());
+        node.replica.commits.contradiction().ifPresent(problem -> parts.log().error("{}", problem.sentence()));
     }
 
     private void requireSupported(Levels lowest) {
@@ -411,7 +414,7 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
             meter.onRefused(unfit.get().reason());
             return CompletableFuture.failedFuture(unfit.get());
         }
-        return ask(node -> {
+        return serve(node -> {
             Optional<RaftException> refusal = node.earlyRefusal();
             if (refusal.isPresent()) {
                 return CompletableFuture.failedFuture(refusal.get());
@@ -492,7 +495,7 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
 
     private <T> CompletableFuture<T> watch(ReadPolicy policy, Function<RunningNode, Watch<T>> start) {
         meter.onRead(policy);
-        return ask(node -> {
+        return serve(node -> {
             try {
                 return start.apply(node);
             } catch (ProposalRefusedException e) {
@@ -540,7 +543,7 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
 
     private <T> CompletableFuture<T> submitRead(ReadPolicy policy, long minIndex, LongFunction<T> query) {
         meter.onRead(policy);
-        return ask(node -> node.read(policy, minIndex, query)
+        return serve(node -> node.read(policy, minIndex, query)
                 .orElseGet(() -> CompletableFuture.failedFuture(overloaded("too many pending reads"))));
     }
 
@@ -672,6 +675,20 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
                 : request.apply(node);
     }
 
+    /** Like {@link #ask}, for the commands and reads that a contradicted node refuses. */
+    private <T> CompletableFuture<T> serve(Function<RunningNode, CompletableFuture<T>> request) {
+        Optional<RaftHealth.Problem> contradiction = contradiction();
+        return contradiction.isEmpty() || hasStopped()
+                ? ask(request)
+                : CompletableFuture.failedFuture(
+                        new NodeStoppedException(contradiction.get().sentence()));
+    }
+
+    private Optional<RaftHealth.Problem> contradiction() {
+        RunningNode node = running;
+        return node == null ? Optional.empty() : node.replica.commits.contradiction();
+    }
+
     private NodeStoppedException notRunning() {
         Failure first = failure.get();
         return first == null
@@ -774,8 +791,16 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
         RunningNode node = running;
         if (node == null || state != State.RUNNING || failure.get() != null) {
             NodeStoppedException stopped = notRunning();
-            return HealthCheck.stopped(
-                    stopped.getMessage() + (stopped.getCause() == null ? "" : ": " + stopped.getCause()));
+            List<RaftHealth.Problem> problems = new ArrayList<>();
+            problems.add(new RaftHealth.Problem(
+                    RaftHealth.Kind.STOPPED,
+                    stopped.getMessage() + (stopped.getCause() == null ? "" : ": " + stopped.getCause())));
+            contradiction().ifPresent(problems::add);
+            return new RaftHealth(false, false, problems);
+        }
+        if (contradiction().isPresent()) {
+            // Other problems would suggest remedies that destroy the data.
+            return new RaftHealth(true, false, List.of(contradiction().get()));
         }
         List<RaftHealth.Problem> known = new ArrayList<>(node.replica.problems());
         known.addAll(placement.clientProblems());

@@ -73,6 +73,7 @@ import io.balsa.raft.runtime.feature.watch.WatchSlots;
 import io.balsa.raft.runtime.health.CatchUpMonitor;
 import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.runtime.health.Watchdog;
+import io.balsa.raft.runtime.log.CommitRecorder;
 import io.balsa.raft.runtime.log.CorruptEntries;
 import io.balsa.raft.runtime.log.LoadAgent;
 import io.balsa.raft.runtime.log.LogAgent;
@@ -93,6 +94,7 @@ import io.balsa.raft.runtime.state.ResultHashes;
 import io.balsa.raft.runtime.telemetry.DroppedFrameLog;
 import io.balsa.raft.runtime.telemetry.RoleLog;
 import io.balsa.raft.runtime.telemetry.StallLog;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
 import java.nio.ByteBuffer;
@@ -145,6 +147,7 @@ final class ReplicaAssembly {
     final LeaderMonitor leaders;
     final Watchdog watchdog;
     final LagMonitor lag;
+    final CommitRecorder commits;
     final CatchUpMonitor catchUp = new CatchUpMonitor();
 
     // The features that take requests.
@@ -176,6 +179,9 @@ final class ReplicaAssembly {
     /** Only a self-managed node reads join frames. */
     private BiConsumer<NodeId, ByteBuffer> joinFrames = (from, payload) -> {};
 
+    /** @param isNewStore whether this start has created the store */
+    record Recovered(StoredState stored, boolean isNewStore, Optional<Database> database) {}
+
     /**
      * Wires the parts. No agent runs yet.
      *
@@ -187,32 +193,33 @@ final class ReplicaAssembly {
             NodeParts parts,
             Seams seams,
             Placement placement,
-            StoredState stored,
+            Recovered recovered,
             SupportedLevels levels,
-            Levels lowest,
-            Optional<Database> database) {
+            Levels lowest) {
         this.parts = parts;
         this.seams = seams;
         this.placement = placement;
-        this.database = database;
-        identity = stored.identity();
+        database = recovered.database();
+        identity = recovered.stored().identity();
         budgets = placement.budgets();
         commandCheck = new CommandCheck(parts);
-        Bootstrap bootstrap = Bootstrap.of(stored, parts, levels);
+        Bootstrap bootstrap = Bootstrap.of(recovered.stored(), parts, levels);
         quarantine = quarantine();
         replicated = replicatedState(levels);
         BootstrapGuard.Setup setup = bootstrapSetup(bootstrap, levels, lowest);
-        groupLog = groupLog(bootstrap.state(), StoreMark.evidence(stored));
+        groupLog = groupLog(bootstrap.state(), StoreMark.evidence(recovered.stored()));
         core = core(bootstrap.state(), bootstrap.rules(setup.firstEntries(), setup.explicit()));
+        commits = startCore(recovered.isNewStore());
+
         history = new HistoryGate(core, groupLog, parts, levels, setup, seams.clock());
         sender = new Sender(parts.transport(), seams.probe(), history::stampFor);
         droppedFrames = new DroppedFrameLog(parts.self(), seams.clock());
         completer = new Completer(parts.callbackExecutor(), seams.probe());
-        publisher = new SnapshotPublisher(identity, stored.snapshot());
+        publisher = new SnapshotPublisher(identity, recovered.stored().snapshot());
         log = logAgent();
         load = loadAgent();
         snapshots = snapshotAgent();
-        restorer = restorer(stored);
+        restorer = restorer(recovered.stored());
         localSnapshots = localSnapshots();
         apply = applyAgent(bootstrap.state().initialMembership());
         readSlots = new ReadSlots(parts.config().maxPendingReads(), apply::onReadCancelled);
@@ -224,7 +231,7 @@ final class ReplicaAssembly {
         leaders = new LeaderMonitor(status::read, apply);
         watchdog = watchdog();
         leadership = new Leadership(seams.clock(), this::retryRead);
-        loader = new FollowerLoader(load, leadership, quarantine, publisher, this::step, seams.hosting());
+        loader = new FollowerLoader(load, leadership, quarantine, replicated, publisher, this::step, seams.hosting());
         requests = new Requests(peers, apply, completer, budgets.pending(), leadership, catchUp);
         pacer = new Pacer(core, parts.config(), apply.pace(), quarantine, requests, seams.clock(), wakeConsensus);
         lag = lagMonitor();
@@ -488,8 +495,16 @@ final class ReplicaAssembly {
         database.flatMap(Database::resumable)
                 .ifPresent(saved ->
                         created.resume(saved.last().index(), saved.progress().commitTerm()));
-        created.step(new Input.InitialStores(groupLog.initialStores()));
+
         return created;
+    }
+
+    /** Tells the core what the store remembers beside its log. */
+    private CommitRecorder startCore(boolean isNewStore) {
+        CommitRecord stored = parts.storage().commitRecord();
+        core.recall(stored, isNewStore);
+        core.step(new Input.InitialStores(groupLog.initialStores()));
+        return new CommitRecorder(parts.storage(), seams.hosting(), core, stored);
     }
 
     private ConsensusAgent consensusAgent() {
@@ -502,6 +517,7 @@ final class ReplicaAssembly {
                 history::onReady,
                 sender,
                 log,
+                commits,
                 loader,
                 snapshots,
                 apply,
@@ -583,7 +599,13 @@ final class ReplicaAssembly {
         // A refused snapshot request is harmless, because the scrubber asks again.
         Runnable snapshot = () -> apply.snapshot(Optional.empty(), new CompletableFuture<>());
         return new LoadAgent(
-                publisher, parts.storage(), seams.clock(), snapshot, corrupt, placement.maxStoreCheckInterval());
+                publisher,
+                parts.storage(),
+                seams.clock(),
+                snapshot,
+                corrupt,
+                commits,
+                placement.maxStoreCheckInterval());
     }
 
     private SnapshotAgent snapshotAgent() {

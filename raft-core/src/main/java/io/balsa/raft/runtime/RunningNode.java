@@ -81,7 +81,14 @@ public final class RunningNode implements Transport.Receiver {
             StoredState stored = database.isPresent()
                     ? database.get().open(initial, levels)
                     : parts.storage().open(identity, initial);
-            ReplicaAssembly replica = new ReplicaAssembly(parts, seams, placement, stored, levels, lowest, database);
+            boolean isNewStore = stored.identity().storeId() == identity.storeId();
+            ReplicaAssembly replica = new ReplicaAssembly(
+                    parts,
+                    seams,
+                    placement,
+                    new ReplicaAssembly.Recovered(stored, isNewStore, database),
+                    levels,
+                    lowest);
             replica.replicated.failures().start(poison, stored.last().index());
             replica.apply.resume();
             return new Opened(new RunningNode(parts, placement, replica, seams.clock()), stored);
@@ -269,6 +276,9 @@ public final class RunningNode implements Transport.Receiver {
     /** Decodes on the transport's threads, to offload the consensus thread. */
     @Override
     public void onFrame(NodeId from, int group, ByteBuffer payload) {
+        if (replica.commits.contradiction().isPresent()) {
+            return; // no peer may change the log, get a vote or have the replica deleted
+        }
         int size = payload.remaining();
         try {
             if (group == ReleasedEncodings.JOIN_GROUP) {

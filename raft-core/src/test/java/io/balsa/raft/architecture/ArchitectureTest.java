@@ -160,7 +160,7 @@ final class ArchitectureTest {
             .accessTargetWhere(describe(
                     "the target changes the core",
                     access -> access.getTargetOwner().isEquivalentTo(RaftCore.class)
-                            && access.getName().matches("step|takeReady|resume|on[A-Z].*")))
+                            && access.getName().matches("step|takeReady|resume|recall|on[A-Z].*")))
             .because("inputs must pass the observers and the probe: use Cycle");
 
     @ArchTest

@@ -53,6 +53,7 @@ final class LevelTableTest {
             case SQL_PROGRAM_CHECKS -> "check compiled programs";
             case LEASE_REVOCATION -> "revoke a lease";
             case FAILED_COMMANDS -> "can fail";
+            case TERM_STARTS -> "where the latest terms start";
             case HASH_RESTARTS -> "result hashes";
             case SQL_EXACT_GUARDS -> "AUTOINCREMENT";
         };

@@ -161,8 +161,8 @@ public final class TestDisk {
         repairTarget = Optional.of(new LogPosition(Long.MAX_VALUE, hardState.currentTerm()));
     }
 
-    void finishRepair() {
-        repairTarget = Optional.empty();
+    void repairTo(LogPosition target) {
+        repairTarget = Optional.of(target);
     }
 
     private LogPosition last() {

@@ -8,6 +8,7 @@ import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
@@ -115,6 +116,7 @@ public final class TestServer {
         durable = new TestDisk(LogPosition.ZERO);
         durable.storeId(newStoreId);
         restartWithSeed(seed);
+        core.recall(CommitRecord.NONE, /* isNewStore= */ true);
     }
 
     /** Restarts after losing the entries from this index on to corruption. */
@@ -152,9 +154,7 @@ public final class TestServer {
     private static void write(Ready ready, TestDisk disk) {
         ready.snapshots().install().ifPresent(disk::install);
         ready.hardState().ifPresent(disk::write);
-        if (ready.endsRepair()) {
-            disk.finishRepair();
-        }
+        ready.repair().ifPresent(disk::repairTo);
         ready.entries().forEach(disk::write);
         disk.compactTo(ready.snapshots().compactTo());
     }

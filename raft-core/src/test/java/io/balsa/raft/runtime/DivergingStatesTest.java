@@ -372,8 +372,8 @@ class DivergingStatesTest {
 
         cluster.servers().forEach(this::assertServes);
         assertThat(cluster.sent).noneMatch(HashReport.class::isInstance);
-        // 27 bytes of header, sessions and state, and 78 of feature levels: no hashes.
-        assertThat(leader.node.snapshots().latest().orElseThrow().sizeBytes()).isEqualTo(105);
+        // 27 bytes of header, sessions and state, 78 of feature levels and 22 of one term: no hashes.
+        assertThat(leader.node.snapshots().latest().orElseThrow().sizeBytes()).isEqualTo(127);
         assertThat(cluster.logged(Level.ERROR)).isEmpty();
     }
 

@@ -139,14 +139,14 @@ class Section3_6_SafetyTest {
     }
 
     @Test
-    @DisplayName("a server cannot detect a conflict with entries that it has compacted")
-    void doesNotCompareCompactedEntries() {
+    @DisplayName("a server detects a conflict with compacted entries by the order of the terms")
+    void comparesCompactedEntries() {
         TestServer follower = followerWithCommittedLog();
         follower.takeSnapshot(4, 10);
         assertThat(follower.core().baseIndex()).isEqualTo(4);
 
-        follower.receive(append(3, at(1, 3), 5, entries(2, 3, 2)));
-        assertThatThrownBy(() -> follower.receive(append(3, at(1, 3), 5, entries(2, 3, 3))))
+        follower.receive(append(3, at(1, 1), 5, entries(2, 2, 2)));
+        assertThatThrownBy(() -> follower.receive(append(3, at(1, 1), 5, entries(2, 3, 2))))
                 .isInstanceOf(SafetyViolation.class);
     }
 

@@ -131,6 +131,9 @@ public interface Hosting {
     /** Frees the slots of all but the newest {@code count} chunks for this follower. With 0, a waiting chunk is dropped too. */
     void retainChunks(NodeId follower, int count);
 
+    /** Runs {@code write} once on a load thread, before the host next syncs all commit records. */
+    void beforeCommitRecordSync(Runnable write);
+
     /** Why the host's shared threads cannot serve requests; empty if they can. */
     Optional<String> stall();
 }

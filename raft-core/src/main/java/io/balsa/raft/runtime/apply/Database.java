@@ -385,7 +385,7 @@ public final class Database {
                     position.meanEntryBytes(),
                     replicated.hashes().save(),
                     replicated.time().now());
-            return new SavedState(progress, replica, replicated.sessions());
+            return new SavedState(progress, replica, replicated.sessions(), replicated.terms());
         }
     }
 }

@@ -65,6 +65,9 @@ public final class ConsensusMonitor {
     void publish(Ready ready) {
         publishPeers();
         status.publish(core);
+        if (ready.repair().isPresent() && !ready.endsRepair()) {
+            roleLog.onEntriesLost(ready.term());
+        }
         for (int i = 0; i < ready.notices().size(); i++) {
             Notice notice = ready.notices().get(i);
             roleLog.onNotice(notice);

@@ -11,6 +11,7 @@ import io.balsa.raft.runtime.log.LoadAgent;
 import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.state.Quarantine;
+import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +23,7 @@ public final class FollowerLoader {
     private final LoadAgent agent;
     private final Leadership leadership;
     private final Quarantine quarantine;
+    private final ReplicatedState replicated;
     private final SnapshotPublisher publisher;
     private final Consumer<Input> consensus;
     private final Optional<Hosting> hosting;
@@ -34,6 +36,7 @@ public final class FollowerLoader {
             LoadAgent agent,
             Leadership leadership,
             Quarantine quarantine,
+            ReplicatedState replicated,
             SnapshotPublisher publisher,
             Consumer<Input> consensus,
             Optional<Hosting> hosting) {
@@ -41,6 +44,7 @@ public final class FollowerLoader {
         this.agent = agent;
         this.leadership = leadership;
         this.quarantine = quarantine;
+        this.replicated = replicated;
         this.publisher = publisher;
         this.consensus = consensus;
     }
@@ -70,7 +74,7 @@ public final class FollowerLoader {
 
     /** Called by any thread. */
     private void read(Load.Chunk chunk) {
-        read(chunk, data -> consensus.accept(new Input.ChunkLoaded(chunk, data)));
+        read(chunk, data -> consensus.accept(new Input.ChunkLoaded(chunk, data, replicated.terms())));
     }
 
     /**

@@ -5,11 +5,13 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.core.SafetyViolation;
 import io.balsa.raft.core.SnapshotWork;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.apply.CommittedEntries;
+import io.balsa.raft.runtime.log.CommitRecorder;
 import io.balsa.raft.runtime.log.LogAgent;
 import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
@@ -25,6 +27,7 @@ public final class ReadyDispatcher {
     private final Consumer<Ready> beforeSending;
     private final Sender sender;
     private final LogAgent log;
+    private final CommitRecorder recorder;
     private final FollowerLoader loader;
     private final SnapshotAgent snapshots;
     private final ApplyAgent apply;
@@ -41,6 +44,7 @@ public final class ReadyDispatcher {
             Consumer<Ready> beforeSending,
             Sender sender,
             LogAgent log,
+            CommitRecorder recorder,
             FollowerLoader loader,
             SnapshotAgent snapshots,
             ApplyAgent apply,
@@ -52,6 +56,7 @@ public final class ReadyDispatcher {
         this.beforeSending = beforeSending;
         this.sender = sender;
         this.log = log;
+        this.recorder = recorder;
         this.loader = loader;
         this.snapshots = snapshots;
         this.apply = apply;
@@ -63,7 +68,14 @@ public final class ReadyDispatcher {
 
     public void step(Input input) {
         probe.onStep(core, input);
-        core.step(input);
+        try {
+            core.step(input);
+        } catch (SafetyViolation e) {
+            if (e.isContradiction()) {
+                recorder.onContradiction(core);
+            }
+            throw e;
+        }
     }
 
     /** The core's pending work, which the caller must dispatch; null if there is none. */
@@ -72,6 +84,7 @@ public final class ReadyDispatcher {
         // Publish the durable index before the commit index, so that the apply agent cannot load an entry that is being
         // overwritten.
         publishDurableIndex();
+        recorder.update(core);
         if (!core.hasReady()) {
             return null;
         }
@@ -83,7 +96,7 @@ public final class ReadyDispatcher {
     /** Whether the Ready only appends, sends and commits commands. */
     static boolean isRoutine(Ready ready) {
         boolean routine = ready.hardState().isEmpty()
-                && !ready.endsRepair()
+                && ready.repair().isEmpty()
                 && ready.loads().isEmpty()
                 && ready.snapshots().equals(SnapshotWork.NONE);
         for (int i = 0; routine && i < ready.notices().size(); i++) {

@@ -43,9 +43,7 @@ public final class StatusPublisher {
 
     void publish(RaftCore core) {
         published = new Published(capture(core));
-        if (underRepair) { // a repair begins only at startup
-            underRepair = core.isUnderRepair();
-        }
+        underRepair = core.isUnderRepair();
     }
 
     /** Publishes the two indexes, when nothing else in the status has changed. */

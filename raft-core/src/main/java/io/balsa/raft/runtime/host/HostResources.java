@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.host;
 
 import io.balsa.raft.runtime.agent.Hosting;
+import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Seams;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
@@ -15,7 +16,8 @@ record HostResources(
         ElectionTurns elections,
         TransferSlots transfers,
         AtomicBoolean draining,
-        LongAdder applied) {
+        LongAdder applied,
+        Inbox<Runnable> commitRecords) {
 
     static HostResources of(HostParts parts, Seams seams) {
         long timeoutNanos = parts.config().electionTimeout().toNanos();
@@ -37,6 +39,7 @@ record HostResources(
                         timeoutNanos * 3 / 4,
                         seams.clock()),
                 new AtomicBoolean(),
-                new LongAdder());
+                new LongAdder(),
+                new Inbox<>());
     }
 }

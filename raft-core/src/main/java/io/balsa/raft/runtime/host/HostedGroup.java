@@ -363,6 +363,11 @@ final class HostedGroup implements Hosting {
     }
 
     @Override
+    public void beforeCommitRecordSync(Runnable write) {
+        host.commitRecords().put(write);
+    }
+
+    @Override
     public Optional<String> stall() {
         return ownPool == null ? host.workers().stall() : Optional.empty();
     }

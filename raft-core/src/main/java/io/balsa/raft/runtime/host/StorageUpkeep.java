@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.host;
 import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.storage.HostStorage;
 import java.util.Collection;
 import java.util.HashMap;
@@ -11,11 +12,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
-/** Collects, scrubs and checks the shared storage once for all groups, and snapshots the groups that hold it back. */
+/** Collects, scrubs and checks the shared storage, and syncs the commit records, once for all groups, and snapshots the groups that hold it back. */
 final class StorageUpkeep {
 
     private static final int MAX_COMPACTIONS = 64;
+    private static final long RECORD_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
      * The heartbeat intervals before a group is compacted again, by the number of its consecutive failures. The first retries come soon,
@@ -47,6 +50,7 @@ final class StorageUpkeep {
                         .log
                         .add(new PeriodicAgent("collect", clock, () -> storage.collect() ? 0 : intervalNanos), owner),
                 host.workers().load.add(new PeriodicAgent("scrub", clock, storage::scrub), owner),
+                host.workers().load.add(new PeriodicAgent("record", clock, () -> record(host.commitRecords())), owner),
                 host.workers().load.add(new PeriodicAgent("check", clock, this::check), owner));
     }
 
@@ -56,6 +60,13 @@ final class StorageUpkeep {
 
     void stop() {
         agents.forEach(PooledAgent::stop);
+    }
+
+    /** Each replica queues at most one write. */
+    private long record(Inbox<Runnable> writes) {
+        writes.takeAll().forEach(Runnable::run);
+        storage.syncCommitRecords();
+        return RECORD_INTERVAL_NANOS;
     }
 
     private long check() {

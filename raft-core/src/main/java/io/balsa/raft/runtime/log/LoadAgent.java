@@ -6,6 +6,7 @@ import io.balsa.raft.core.PeerProgress;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Inbox;
+import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.Storage;
@@ -23,7 +24,7 @@ import java.util.stream.Collectors;
 
 /**
  * Reads entries and snapshot chunks from storage, and scrubs it, so that other agents do not block on reads. Each
- * follower and the apply agent have at most one request pending.
+ * follower and the apply agent have at most one request pending. This agent also writes the commit record.
  */
 public final class LoadAgent extends AbstractAgent {
 
@@ -37,6 +38,8 @@ public final class LoadAgent extends AbstractAgent {
     private final CorruptEntries corruptEntries;
     private final Inbox<Runnable> reads = new Inbox<>();
     private final Inbox<Set<NodeId>> receivers = new Inbox<>();
+    private final CommitRecorder recorder;
+    private final NodeLog log;
     private long nextCheckNanos;
     private volatile boolean holdsSnapshots;
 
@@ -52,11 +55,14 @@ public final class LoadAgent extends AbstractAgent {
             Clock clock,
             Runnable snapshot,
             CorruptEntries corruptEntries,
+            CommitRecorder recorder,
             Optional<Duration> maxCheckInterval) {
         super("load");
         this.storage = storage;
         this.corruptEntries = corruptEntries;
         this.clock = clock;
+        this.recorder = recorder;
+        this.log = publisher.log();
         this.checkIntervalNanos = maxCheckInterval
                 .map(interval -> Math.min(MAX_CHECK_INTERVAL_NANOS, interval.toNanos()))
                 .orElse(Long.MAX_VALUE / 4);
@@ -117,6 +123,7 @@ public final class LoadAgent extends AbstractAgent {
     protected int runCycle() {
         if (clock.nanoTime() - nextCheckNanos >= 0) {
             storage.checkIntact();
+            recorder.save();
             nextCheckNanos = clock.nanoTime() + checkIntervalNanos;
         }
         List<Set<NodeId>> updates = receivers.takeAll();
@@ -175,6 +182,7 @@ public final class LoadAgent extends AbstractAgent {
 
     @Override
     protected void end() {
+        recorder.close(log);
         chunks.closeAllBut(Set.of());
         holdsSnapshots = false;
     }

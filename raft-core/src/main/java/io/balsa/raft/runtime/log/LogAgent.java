@@ -14,6 +14,7 @@ import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageFullException;
@@ -38,7 +39,7 @@ public final class LogAgent extends AbstractAgent {
     private record Write(
             long number,
             Optional<HardState> hardState,
-            boolean endsRepair,
+            Optional<LogPosition> repair,
             SnapshotWork snapshots,
             List<EntryRun> entries,
             List<AfterSync> messagesAfterSync,
@@ -53,7 +54,7 @@ public final class LogAgent extends AbstractAgent {
             return new Write(
                     number,
                     hardState,
-                    endsRepair,
+                    repair,
                     snapshots,
                     entries.subList(run, entries.size()),
                     messagesAfterSync,
@@ -62,7 +63,7 @@ public final class LogAgent extends AbstractAgent {
 
         /** The part that was written. It has no number, because it is not reported yet. */
         Write upTo(int run) {
-            return new Write(0, hardState, endsRepair, snapshots, entries.subList(0, run), List.of(), false);
+            return new Write(0, hardState, repair, snapshots, entries.subList(0, run), List.of(), false);
         }
     }
 
@@ -106,7 +107,7 @@ public final class LogAgent extends AbstractAgent {
         writes.put(new Write(
                 ready.number(),
                 ready.hardState(),
-                ready.endsRepair(),
+                ready.repair(),
                 ready.snapshots(),
                 ready.entries(),
                 ready.messagesAfterSync(),
@@ -231,8 +232,8 @@ public final class LogAgent extends AbstractAgent {
             if (write.hardState.isPresent()) {
                 storage.writeHardState(write.hardState.get());
             }
-            if (write.endsRepair) {
-                storage.finishRepair();
+            if (write.repair.isPresent()) {
+                writeRepair(write.repair.get());
             }
             if (write.snapshots.install().isPresent()) {
                 storage.installSnapshot(write.snapshots.install().get());
@@ -248,6 +249,14 @@ public final class LogAgent extends AbstractAgent {
             storage.compact(write.snapshots.compactTo());
         }
         return write;
+    }
+
+    private void writeRepair(LogPosition target) {
+        if (target.equals(LogPosition.ZERO)) {
+            storage.finishRepair();
+        } else {
+            storage.beginRepair(target);
+        }
     }
 
     private void reportDurable(List<Write> batch) {

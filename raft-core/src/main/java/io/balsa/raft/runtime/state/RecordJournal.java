@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.state;
 
 import io.balsa.raft.CorruptStateException;
 import io.balsa.raft.RecordChanges;
+import io.balsa.raft.message.TermStarts;
 import io.balsa.raft.session.SessionTable;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *   u8   version: 1, or 2 if the progress ends with the log time
  *   u8   flags: 1 = has the replica part, 2 = has session changes
  *   u32  the record's key
- *   …    progress, then the flagged parts
+ *   …    progress, then the flagged parts; with the replica part, any {@link TermStarts} come last
  *   u32  CRC32C of the above
  * </pre>
  */
@@ -45,6 +46,7 @@ public final class RecordJournal {
     private static final int MAX_RECORDS = 8192;
 
     private SavedState.@Nullable Replica replica;
+    private TermStarts terms = TermStarts.NONE;
     private int storedCount;
     private int nextKey;
     private long bytesBeforeNextKey;
@@ -69,7 +71,7 @@ public final class RecordJournal {
                 throw new IOException("record " + key + " is invalid: " + e.getMessage(), e);
             }
         }
-        return new SavedState(Objects.requireNonNull(progress), Objects.requireNonNull(replica), sessions);
+        return new SavedState(Objects.requireNonNull(progress), Objects.requireNonNull(replica), sessions, terms);
     }
 
     private SavedState.Progress read(int key, byte[] record, SessionTable sessions) throws IOException {
@@ -93,6 +95,9 @@ public final class RecordJournal {
         if ((flags & SESSIONS) != 0) {
             sessions.readChanges(in);
         }
+        if ((flags & REPLICA) != 0) {
+            terms = TermStarts.decode(ByteBuffer.wrap(in.readAllBytes()));
+        }
         count(flags, record);
         return progress;
     }
@@ -112,7 +117,7 @@ public final class RecordJournal {
             List<Long> obsolete = LongStream.range(1, storedCount).boxed().toList();
             return new RecordChanges(false, obsolete, restart(state));
         }
-        int flags = (state.replica().equals(replica) ? 0 : REPLICA)
+        int flags = (state.replica().equals(replica) && state.terms().equals(terms) ? 0 : REPLICA)
                 | (state.sessions().hasChanges() ? SESSIONS : 0);
         return new RecordChanges(false, List.of(), append(flags, state));
     }
@@ -137,6 +142,9 @@ public final class RecordJournal {
             if ((flags & SESSIONS) != 0) {
                 state.sessions().writeChanges(out);
             }
+            if ((flags & REPLICA) != 0) {
+                out.write(state.terms().encode());
+            }
             out.writeInt(0); // becomes the checksum
         } catch (IOException e) {
             throw new UncheckedIOException("cannot encode a record", e);
@@ -146,6 +154,7 @@ public final class RecordJournal {
         ByteBuffer.wrap(record).putInt(length, checksum(record, length));
         Map<Long, byte[]> put = Map.of((long) nextKey, record);
         replica = state.replica();
+        terms = state.terms();
         count(flags, record);
         return put;
     }

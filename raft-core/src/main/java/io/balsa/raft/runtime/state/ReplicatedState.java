@@ -9,6 +9,7 @@ import io.balsa.raft.RaftHealth;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.message.TermStarts;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionLimits;
@@ -40,6 +41,7 @@ public final class ReplicatedState {
     private static final int GROUP = 3;
     private static final int TIME = 4;
     private static final int SEAL = 5;
+    private static final int TERMS = 6;
     private static final byte[] NO_RESULT = {};
 
     private final StateMachine stateMachine;
@@ -52,12 +54,18 @@ public final class ReplicatedState {
     private GroupState group = GroupState.BASELINE;
     private long lastTerm;
     private long lastExecuted; // the last entry that called the state machine for a result, outside a batch
+    private volatile TermStarts terms = TermStarts.NONE;
     private volatile boolean sessionsFull;
     private volatile boolean changingLevel;
 
     /** The library's sections of a snapshot, decoded. */
     public record Sections(
-            SessionTable sessions, Optional<byte[]> hashes, GroupState group, long time, OptionalLong seal) {}
+            SessionTable sessions,
+            Optional<byte[]> hashes,
+            GroupState group,
+            long time,
+            OptionalLong seal,
+            TermStarts terms) {}
 
     public ReplicatedState(
             StateMachine stateMachine, ResultHashes hashes, SupportedLevels supported, SessionLimits sessionLimits) {
@@ -81,11 +89,16 @@ public final class ReplicatedState {
     /** Applies an entry of any kind and returns its result, which is empty if it has none. */
     public byte[] apply(EntryRun run, long index) {
         Optional<GroupState> next = groupAfter(run, index);
+        boolean isNewTerm = run.term() != lastTerm;
         lastTerm = run.term();
         time.enter(lastTerm);
         if (next.isPresent()) {
             changeGroup(next.get(), index);
             hashes.onEpoch(group.hashEpoch(), index);
+        }
+        if ((isNewTerm || next.isPresent())
+                && LibraryFeature.TERM_STARTS.isActiveAt(group.levels().library())) {
+            terms = terms.with(new LogPosition(index, lastTerm));
         }
         byte[] result = hasResult(run.kind()) && next.isEmpty() ? execute(run, index) : NO_RESULT;
         // A retry returns what its session has kept. After a restart of the hashes, that can come from different
@@ -325,6 +338,11 @@ public final class ReplicatedState {
         return group;
     }
 
+    /** Called by any thread. */
+    public TermStarts terms() {
+        return terms;
+    }
+
     public LogTime time() {
         return time;
     }
@@ -345,6 +363,7 @@ public final class ReplicatedState {
         sessions = saved.sessions();
         setGroup(saved.replica().group());
         lastTerm = saved.last().term();
+        terms = saved.terms();
         time.jump(saved.progress().time(), saved.last());
         hashes.resume(
                 saved.progress().hashes(), saved.last().index(), saved.replica().divergence());
@@ -379,6 +398,9 @@ public final class ReplicatedState {
         hashes.savedSeal()
                 .ifPresent(seal ->
                         sections.add(new SnapshotContent.Captured(SEAL, Long.BYTES, out -> out.writeLong(seal))));
+        if (!terms.equals(TermStarts.NONE)) {
+            sections.add(SnapshotContent.Captured.of(TERMS, terms.encode()));
+        }
         return List.copyOf(sections);
     }
 
@@ -397,6 +419,7 @@ public final class ReplicatedState {
         sessions = null;
         setGroup(GroupState.BASELINE);
         lastTerm = 0;
+        terms = TermStarts.NONE;
         time.jump(0, LogPosition.ZERO);
         checkSessions();
     }
@@ -408,6 +431,7 @@ public final class ReplicatedState {
         sessions = parsed.sessions;
         setGroup(parsed.group);
         lastTerm = last.term();
+        terms = parsed.terms;
         time.jump(parsed.time, last);
         onSessionsLoaded();
     }
@@ -418,6 +442,7 @@ public final class ReplicatedState {
         Optional<byte[]> captured = Optional.empty();
         long time = 0;
         OptionalLong seal = OptionalLong.empty();
+        TermStarts terms = TermStarts.NONE;
         for (SnapshotContent.Section section : sections) {
             switch (section.id()) {
                 case SESSIONS -> {
@@ -427,6 +452,7 @@ public final class ReplicatedState {
                 }
                 case GROUP -> group = parseGroup(section.bytes());
                 case HASHES -> captured = Optional.of(section.bytes());
+                case TERMS -> terms = parseTerms(section.bytes());
                 case TIME -> time = parseTime(section.bytes());
                 case SEAL -> seal = OptionalLong.of(parseSeal(section.bytes()));
                 default ->
@@ -434,7 +460,7 @@ public final class ReplicatedState {
                             + ", which a later version of the library must have written");
             }
         }
-        return new Sections(restored, captured, group, time, seal);
+        return new Sections(restored, captured, group, time, seal, terms);
     }
 
     private static long parseTime(byte[] bytes) throws IOException {
@@ -450,6 +476,15 @@ public final class ReplicatedState {
             throw new IOException("the snapshot's sealed hash is invalid, or a later version of the library wrote it");
         }
         return ByteBuffer.wrap(bytes).getLong();
+    }
+
+    private static TermStarts parseTerms(byte[] bytes) throws IOException {
+        try {
+            return TermStarts.decode(ByteBuffer.wrap(bytes));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(
+                    "the snapshot's list of terms is invalid, or a later version of the library wrote it", e);
+        }
     }
 
     private static GroupState parseGroup(byte[] bytes) throws IOException {

@@ -4,6 +4,7 @@ import io.balsa.raft.Divergence;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.message.TermStarts;
 import io.balsa.raft.session.SessionTable;
 import io.balsa.raft.storage.LogPosition;
 import java.io.DataInput;
@@ -14,8 +15,12 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The library's state in a durable state machine, in the three parts that a {@link RecordJournal} writes separately. */
-public record SavedState(Progress progress, Replica replica, SessionTable sessions) {
+/** The library's state in a durable state machine, in the parts that a {@link RecordJournal} writes separately. */
+public record SavedState(Progress progress, Replica replica, SessionTable sessions, TermStarts terms) {
+
+    public SavedState(Progress progress, Replica replica, SessionTable sessions) {
+        this(progress, replica, sessions, TermStarts.NONE);
+    }
 
     /**
      * The part that every transaction changes.

@@ -32,6 +32,12 @@ public final class RoleLog {
         }
     }
 
+    public void onEntriesLost(long term) {
+        log.warn(
+                "term={} lacks entries that it has acknowledged, so its disk was rolled back or has lost writes; it has no vote until it has caught up",
+                term);
+    }
+
     private void onRoleChanged(Notice.RoleChanged notice) {
         // Election attempts repeat, so they are logged at debug level.
         boolean news = wasLeader || notice.leader().isPresent();

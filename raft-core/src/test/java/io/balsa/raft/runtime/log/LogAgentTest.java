@@ -82,7 +82,7 @@ class LogAgentTest {
         return new Ready(
                 number,
                 List.of(),
-                new Ready.Metadata(hardState, false),
+                new Ready.Metadata(hardState, Optional.empty()),
                 entries,
                 List.of(messages),
                 List.of(),

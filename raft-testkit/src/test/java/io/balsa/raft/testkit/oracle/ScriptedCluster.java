@@ -162,7 +162,7 @@ public final class ScriptedCluster extends ScriptedServers {
         return new Ready(
                 number,
                 messages,
-                new Ready.Metadata(state, /* endsRepair= */ false),
+                new Ready.Metadata(state, Optional.empty()),
                 entries,
                 List.of(),
                 List.of(),

@@ -178,7 +178,7 @@ public abstract class ScriptedServers {
             Ready ready = new Ready(
                     ++server.lastReadyNumber,
                     messages,
-                    new Ready.Metadata(hardState, /* endsRepair= */ false),
+                    new Ready.Metadata(hardState, Optional.empty()),
                     entries,
                     List.of(),
                     List.of(),

@@ -186,7 +186,7 @@ public final class GroupLog {
         if (run.kind() == EntryKind.NO_OP && run.payload(run.firstIndex()).hasRemaining()) {
             holdingTerm = run.term();
         }
-        // The commit index is not stored, but leaders append these entries only after the first one is committed.
+        // The commit record may lag, but leaders append these entries only after the first one is committed.
         boolean afterHold = run.kind() != EntryKind.NO_OP && run.term() == holdingTerm;
         if (afterHold || run.kind() == EntryKind.MEMBERSHIP) {
             commit(1);
