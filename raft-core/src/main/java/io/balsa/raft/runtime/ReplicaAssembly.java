@@ -190,36 +190,31 @@ final class ReplicaAssembly {
      * @throws io.balsa.raft.storage.StorageException if the stored state does not fit the node's configuration
      */
     ReplicaAssembly(
-            NodeParts parts,
-            Seams seams,
-            Placement placement,
-            Recovered recovered,
-            SupportedLevels levels,
-            Levels lowest) {
+            NodeParts parts, Seams seams, Placement placement, Recovered disk, SupportedLevels levels, Levels lowest) {
         this.parts = parts;
         this.seams = seams;
         this.placement = placement;
-        database = recovered.database();
-        identity = recovered.stored().identity();
+        database = disk.database();
+        identity = disk.stored().identity();
         budgets = placement.budgets();
         commandCheck = new CommandCheck(parts);
-        Bootstrap bootstrap = Bootstrap.of(recovered.stored(), parts, levels);
+        Bootstrap bootstrap = Bootstrap.of(disk.stored(), parts, levels);
         quarantine = quarantine();
         replicated = replicatedState(levels);
         BootstrapGuard.Setup setup = bootstrapSetup(bootstrap, levels, lowest);
-        groupLog = groupLog(bootstrap.state(), StoreMark.evidence(recovered.stored()));
+        groupLog = groupLog(bootstrap.state(), StoreMark.evidence(disk.stored()));
         core = core(bootstrap.state(), bootstrap.rules(setup.firstEntries(), setup.explicit()));
-        commits = startCore(recovered.isNewStore());
+        commits = startCore(disk.isNewStore());
 
         history = new HistoryGate(core, groupLog, parts, levels, setup, seams.clock());
         sender = new Sender(parts.transport(), seams.probe(), history::stampFor);
         droppedFrames = new DroppedFrameLog(parts.self(), seams.clock());
         completer = new Completer(parts.callbackExecutor(), seams.probe());
-        publisher = new SnapshotPublisher(identity, recovered.stored().snapshot());
+        publisher = new SnapshotPublisher(identity, disk.stored().snapshot());
         log = logAgent();
         load = loadAgent();
         snapshots = snapshotAgent();
-        restorer = restorer(recovered.stored());
+        restorer = restorer(disk.stored());
         localSnapshots = localSnapshots();
         apply = applyAgent(bootstrap.state().initialMembership());
         readSlots = new ReadSlots(parts.config().maxPendingReads(), apply::onReadCancelled);
