@@ -334,6 +334,15 @@ final class Leader extends Role {
         return follower == null ? 0 : replicator.feeder().pendingChunks(follower);
     }
 
+    @Override
+    long replicatedIndex() {
+        long index = Long.MAX_VALUE;
+        for (Progress follower : replicator.followers()) {
+            index = Math.min(index, follower.matchIndex());
+        }
+        return index;
+    }
+
     /** Followers that are receiving a snapshot need the entries after it. */
     @Override
     long compactableTo(long index) {

@@ -29,6 +29,8 @@ public final class RaftCore implements Input.Handler {
 
     private static final long QUIESCENT_NANOS = 86_400_000_000_000L; // a day: a quiescent server has no real deadline
 
+    private static final long SPARE_CACHE_BYTES = 1 << 20; // lets a new leader serve followers that lag slightly
+
     private final NodeId self;
     private final long storeId;
     private Bootstrapping bootstrapping;
@@ -157,7 +159,7 @@ public final class RaftCore implements Input.Handler {
                 outboxEmpty ? List.of() : outbox.takeNotices(),
                 new Ready.Status(role(), currentTerm(), leader(), log.commitIndex(), log.lastIndex()));
         disk.onReadyTaken(ready, nowNanos);
-        evictIfHosted();
+        evictUnneeded();
         return ready;
     }
 
@@ -415,10 +417,15 @@ public final class RaftCore implements Input.Handler {
         }
     }
 
-    /** A host has no memory for thousands of entry caches, so it serves lagging followers from the storage. */
-    private void evictIfHosted() {
+    /**
+     * A full cache lengthens every young collection, so a node keeps little more than its followers lack. A host has no memory for
+     * thousands of entry caches, so it serves lagging followers from the storage.
+     */
+    private void evictUnneeded() {
         if (settings.options().hosted()) {
-            log.evictCommitted();
+            log.evictCommitted(Long.MAX_VALUE, 0);
+        } else {
+            log.evictCommitted(role.replicatedIndex(), SPARE_CACHE_BYTES);
         }
     }
 
@@ -456,7 +463,7 @@ public final class RaftCore implements Input.Handler {
         log.onPersisted(input.number());
         disk.onPersisted(input.number(), nowNanos);
         role.onPersisted(input.number());
-        evictIfHosted();
+        evictUnneeded();
     }
 
     @Override

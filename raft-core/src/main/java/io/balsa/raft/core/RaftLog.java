@@ -466,9 +466,9 @@ final class RaftLog {
         recent.trim(durableIndex);
     }
 
-    /** Drops cached entries that are durable and were handed to the state machine. */
-    void evictCommitted() {
-        recent.trim(Math.min(durableIndex, deliveredIndex), 0);
+    /** Shrinks the cache to this size, by entries up to the index that are durable and were handed to the state machine. */
+    void evictCommitted(long index, long keptBytes) {
+        recent.trim(Math.min(index, Math.min(durableIndex, deliveredIndex)), keptBytes);
     }
 
     boolean hasNewlyCommitted() {

@@ -145,6 +145,11 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
         return List.of();
     }
 
+    /** The index up to which no follower needs entries from this server. */
+    long replicatedIndex() {
+        return Long.MAX_VALUE;
+    }
+
     /** Lowers a compaction index to keep the entries that this role still needs. */
     long compactableTo(long index) {
         return index;

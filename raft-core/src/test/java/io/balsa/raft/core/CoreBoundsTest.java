@@ -205,4 +205,21 @@ class CoreBoundsTest {
                 .isLessThanOrEqualTo(2);
         assertThat(recent.isCached(1)).isFalse();
     }
+
+    @Test
+    void evictsWhatAllFollowersHave() {
+        TestServer leader = Setup.cluster(3).cache(16 << 20).leader(1);
+        for (int i = 0; i < 30; i++) {
+            Setup.propose(leader, "x".repeat(100_000));
+            leader.sync();
+            Setup.acknowledge(leader, 2, leader.core().lastIndex());
+        }
+        assertThat(leader.core().log().isCached(2)).isTrue();
+
+        Setup.acknowledgeAll(leader);
+        Setup.propose(leader, "next");
+
+        assertThat(leader.core().log().isCached(21)).isFalse();
+        assertThat(leader.core().log().isCached(22)).isTrue();
+    }
 }

@@ -113,7 +113,7 @@ class FileStorageTest {
         }
 
         assertThat(disk.trace().stream().filter(operation -> operation.startsWith("preallocate log-")))
-                .hasSizeLessThan(10);
+                .hasSize(32); // 8 MB in steps of 256 KiB
     }
 
     @Test

@@ -14,9 +14,8 @@ public final class Preallocation {
     private static final long RESERVE_BYTES = 4 * 1024 * 1024;
     private static final long BLOCK_BYTES = 4096;
 
-    private static final long SMALL_BATCH_BYTES = 8 * 1024;
     private static final long LARGE_BATCH_BYTES = 96 * 1024;
-    private static final long MAX_STEP_BYTES = 4 * 1024 * 1024;
+
     private static final long MIN_STEP_BYTES = 16 * 1024; // bounds the system calls for a batch of small records
     private static final int SMOOTHING_SYNCS = 8;
 
@@ -65,14 +64,10 @@ public final class Preallocation {
     public long nextSize(long allocated, long needed) {
 
         long neededRoundedUp = (needed + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
-        return Math.max(neededRoundedUp, Math.min(allocated + step(allocated), segmentBytes));
+        return Math.max(neededRoundedUp, Math.min(allocated + step(), segmentBytes));
     }
 
-    private long step(long allocated) {
-        if (meanBatchBytes < SMALL_BATCH_BYTES) {
-            return Math.min(
-                    Math.max(allocated, INITIAL_BYTES), MAX_STEP_BYTES); // large steps stall the writer, but rarely
-        }
+    private long step() {
         return meanBatchBytes < LARGE_BATCH_BYTES ? INITIAL_BYTES : MIN_STEP_BYTES;
     }
 }
