@@ -10,6 +10,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.runtime.state.TimeEntry;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
@@ -114,6 +115,22 @@ class LogCommandTest {
         assertThat(err.toString())
                 .contains(
                         "needs --cluster-name", "unused group id", "command --group", "has no group 8", "single group");
+    }
+
+    @Test
+    @DisplayName("info shows the commit record and a contradiction")
+    void contradiction() {
+        try (FileStorage storage = FileStorage.open(directory.resolve("store"))) {
+            storage.open(new NodeIdentity("orders", NodeId.of(1), 7), FOUNDING);
+            storage.writeCommitRecord(new CommitRecord(new LogPosition(3, 2), new LogPosition(3, 2)));
+        }
+
+        assertThat(log("info --data DIR/store")).isZero();
+        assertThat(log("info --data DIR/store --json")).isZero();
+
+        assertThat(out.toString())
+                .contains("committed:  at least up to index 3 of term 2, contradicted by a leader")
+                .contains("\"committedIndex\":3,\"committedTerm\":2,\"contradicted\":true");
     }
 
     @Test

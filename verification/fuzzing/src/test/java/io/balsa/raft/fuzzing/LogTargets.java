@@ -9,6 +9,7 @@ import io.balsa.raft.runtime.state.ResultHashes;
 import io.balsa.raft.runtime.state.SavedState;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
@@ -103,6 +104,7 @@ final class LogTargets {
 
     static StoredState read(Storage storage) {
         StoredState state = storage.open(IDENTITY, MEMBERSHIP);
+        storage.commitRecord();
         LogPosition last = state.base();
         if (last.index() < state.last().index()) {
             for (EntryRun run : storage.read(last.index() + 1, state.last().index(), Integer.MAX_VALUE)) {
@@ -183,6 +185,7 @@ final class LogTargets {
             sink.commit();
         }
         storage.compact(1);
+        storage.writeCommitRecord(new CommitRecord(COVERED, new LogPosition(5, 2)));
     }
 
     /** The input has each record after its length (u16). */

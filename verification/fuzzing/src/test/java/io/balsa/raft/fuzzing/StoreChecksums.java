@@ -24,6 +24,7 @@ final class StoreChecksums {
     private static final int RECORD_MAGIC = 0x42414c52;
     private static final int SHARED_RECORD_MAGIC = 0x42414c57;
     private static final int CATALOG_MAGIC = 0x42414c43;
+    private static final int COMMITS_MAGIC = 0x42414c54;
     static final int SNAPSHOT_HEADER_BYTES = 512;
 
     /** Maps a header's old checksum to its new one, for the later records that chain to it. */
@@ -77,6 +78,7 @@ final class StoreChecksums {
                 rechain(at + 52);
                 header(at, file.getInt(at + 8));
             }
+            case COMMITS_MAGIC -> header(at, 4096);
             default -> {}
         }
     }

@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
  * version, then the one with an odd version. Not thread-safe.
  *
  * <pre>
- *  0  u32  CRC32C of the directory's store id and the rest of the page
- *  4  u32  magic
+ *  0  u32  magic
+ *  4  u32  CRC32C of the directory's store id and the rest of the page
  *  8  u32  page number
  * 12  u32  number of records
  * 16  u64  version
@@ -24,7 +24,7 @@ final class CommitPage {
     static final int BYTES = 4096;
 
     private static final int MAGIC = 0x42414c54; // "BALT"
-    private static final int MAGIC_AT = 4;
+    private static final int CHECKSUM_AT = 4;
     private static final int NUMBER_AT = 8;
     private static final int COUNT_AT = 12;
     private static final int VERSION_AT = 16;
@@ -47,14 +47,14 @@ final class CommitPage {
 
     CommitPage(int number) {
         this.number = number;
-        bytes.putInt(MAGIC_AT, MAGIC).putInt(NUMBER_AT, number);
+        bytes.putInt(0, MAGIC).putInt(NUMBER_AT, number);
     }
 
     /** Adopts a block from this position of the file, if it is an intact and newer copy. */
     void recover(ByteBuffer block, long position, HeaderChecksum checksum) {
         block.clear(); // a truncated copy is judged with the zeros that the next allocation appends to it
-        if (block.getInt(0) == checksum.of(block.position(MAGIC_AT))
-                && block.getInt(MAGIC_AT) == MAGIC
+        if (block.getInt(CHECKSUM_AT) == checksum.of(block.position(NUMBER_AT))
+                && block.getInt(0) == MAGIC
                 && block.getInt(NUMBER_AT) == number
                 && Integer.toUnsignedLong(block.getInt(COUNT_AT)) <= MAX_RECORDS
                 && block.getLong(VERSION_AT) % 2 == position / BYTES % 2
@@ -108,7 +108,7 @@ final class CommitPage {
     }
 
     Copy encode(long version, HeaderChecksum checksum) {
-        bytes.putLong(VERSION_AT, version).putInt(0, checksum.of(bytes.position(MAGIC_AT)));
+        bytes.putLong(VERSION_AT, version).putInt(CHECKSUM_AT, checksum.of(bytes.position(NUMBER_AT)));
         return new Copy(this, version, ByteBuffer.allocate(BYTES).put(0, bytes, 0, BYTES));
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.cli.store;
 
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.file.StoreReport;
 
@@ -8,10 +9,10 @@ public final class LogFormats {
 
     private LogFormats() {}
 
-    public static void format(StoreReport report) {
-        LogText.lines(report);
+    public static void format(StoreReport report, CommitRecord record) {
+        LogText.lines(report, record);
         LogText.verdict(report);
-        LogJson.report(report);
+        LogJson.report(report, record);
     }
 
     public static void format(LogEntry entry) {

@@ -34,7 +34,7 @@ public final class Inspections {
             StoreReport.Log log = inspection.overview(PROGRESS).log();
             readEntries(inspection, log);
             StoreReport report = inspection.verify(PROGRESS);
-            LogFormats.format(report);
+            LogFormats.format(report, inspection.commitRecord());
             inspection.snapshots().forEach(last -> readSnapshot(inspection, last));
             return report;
         }
