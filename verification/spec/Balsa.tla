@@ -341,6 +341,19 @@ Corrupt(i, k, log, target) ==
         /\ k <= Len(snapshot[i]) /\ AsUpToDate(target, Last(d.log)) /\ AsUpToDate(target, d.target)
         /\ Recover(i, [d EXCEPT !.log = log, !.target = target], Prefix(snapshot[i], k), node[i].store)
 
+\* A restarted server reads its commit record. The record may be of any age, but is written only once the term of the commit is durable.
+RecallCommit(i, k) ==
+    LET n == node[i]
+    IN  /\ n.role = "follower" /\ n.commit < k
+        /\ (\E t \in 1..disk[i].term : \E leader \in Leaders(t) : k <= leader.commit /\ Has(n.log, leader.log, k) /\ IsDurable(i, k)) = TRUE
+        /\ Update(i, [n EXCEPT !.commit = k])
+
+\* A heartbeat shows that the server lacks what it acknowledged. No disk is rolled back here, so a lost store sent that ack.
+BeginRepair(i) ==
+    LET n == node[i]
+    IN  /\ n.role = "follower" /\ n.target = Nothing /\ (\E ack \in sent[n.term].acks : ack[1][1] = i /\ ack[1] # Self(i)) = TRUE
+        /\ Write(i, [n EXCEPT !.target = <<n.term, Unknown>>, !.bound = Nothing])
+
 \* The leader answers a request that the server sent since its restart.
 LearnRepairBound(i, leader) ==
     /\ Hears(i, leader) /\ node[i].target[2] = Unknown
@@ -357,12 +370,12 @@ AllLeaders == UNION {Leaders(t) : t \in 0..MaxTerm}
 
 Next == \E i \in Server :
     \/ Sync(i) \/ StepDown(i) \/ RequestPreVote(i) \/ WinPreVote(i) \/ Campaign(i) \/ Win(i)
-    \/ Read(i) \/ Crash(i) \/ Wipe(i) \/ FinishRepair(i)
+    \/ Read(i) \/ Crash(i) \/ Wipe(i) \/ BeginRepair(i) \/ FinishRepair(i)
     \/ \E j \in Server : ConfirmSeat(i, j)
     \/ \E m \in [voters : SUBSET (Server \X Nat), old : SUBSET (Server \X Nat)] : Bootstrap(i, m) \/ BootstrapExplicitly(i, m) \/ Reconfigure(i, m)
     \/ \E t \in 0..MaxTerm, j, k \in Nat, position \in Nat \X Nat, candidate \in Server :
         \/ AdoptTerm(i, t) \/ GrantPreVote(i, t, <<candidate, position>>) \/ Vote(i, <<candidate, position>>)
-        \/ Propose(i, k) \/ Commit(i, k) \/ InstallSnapshot(i, k)
+        \/ Propose(i, k) \/ Commit(i, k) \/ InstallSnapshot(i, k) \/ RecallCommit(i, k)
         \/ \E leader \in Leaders(node[i].term) :
             Accept(i, leader, j, k) \/ AckCommitted(i, leader) \/ LearnCommit(i, leader, k) \/ Echo(i, leader, k) \/ LearnRepairBound(i, leader)
         \/ \E leader \in Leaders(t) :

@@ -58,6 +58,8 @@ Take(name, i, s) ==
       [] name = "Crash" -> Crash(i) /\ Recovered(i, s[3])
       [] name = "Wipe" -> Wipe(i) /\ Recovered(i, s[3])
       [] name = "Corrupt" -> \E log \in LogUpTo(s[3][3]) : Corrupt(i, s[3][4], log, s[4]) /\ Recovered(i, s[3])
+      [] name = "RecallCommit" -> RecallCommit(i, s[3])
+      [] name = "BeginRepair" -> BeginRepair(i)
       [] name = "LearnRepairBound" -> \E leader \in LeadersOf(i) : LearnRepairBound(i, leader)
       [] name = "FinishRepair" -> FinishRepair(i)
       [] name = "isSafe" -> Holds(ElectionSafety /\ LogMatching /\ LeaderCompleteness /\ StateMachineSafety /\ OneHistory)

@@ -210,6 +210,20 @@ public final class SimulatedDisk implements Disk {
                 .sum();
     }
 
+    /**
+     * Copies the synced data to a new disk, as a volume snapshot does. The copy has the same name and faults, no limit on its capacity
+     * and no bad blocks. Starting a node on it later simulates a rollback.
+     */
+    public SimulatedDisk image() {
+        SimulatedDisk image = new SimulatedDisk(name, faults, honoursSyncs);
+        IdentityHashMap<SimulatedFile, SimulatedFile> copies = new IdentityHashMap<>(); // keeps hard links
+        durableNames.forEach(
+                (path, file) -> image.durableNames.put(path, copies.computeIfAbsent(file, SimulatedFile::durableCopy)));
+        image.names.putAll(image.durableNames);
+        image.directories.addAll(directories);
+        return image;
+    }
+
     /** Simulates a process or machine crash. The mode and the random source decide what survives. */
     public void crash(Crash mode, Draws draws) {
         incarnation++;

@@ -89,6 +89,14 @@ final class SimulatedFile {
         visible.copyFrom(durable);
     }
 
+    SimulatedFile durableCopy() {
+        SimulatedFile copy = new SimulatedFile();
+        copy.durable.copyFrom(durable);
+        copy.visible.copyFrom(durable);
+        copy.writtenEnd = writtenEnd;
+        return copy;
+    }
+
     void flip(int position, int bit) {
         visible.flip(position, bit);
         durable.flip(position, bit);

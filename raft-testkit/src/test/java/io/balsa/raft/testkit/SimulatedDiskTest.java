@@ -102,6 +102,23 @@ class SimulatedDiskTest {
     }
 
     @Test
+    @DisplayName("puts only the synced data into an image, which later writes do not change")
+    void imageHoldsSyncedData() throws IOException {
+        DiskFile file = createDurable("file", "old");
+        write(file, "newer", 0);
+        disk.create("unsynced").force();
+
+        SimulatedDisk image = disk.image();
+        file.force();
+
+        assertThat(image.list()).containsExactly("file");
+        assertThat(image.open("file").size()).isEqualTo(3);
+        assertThat(image.open("file").readAll(ByteBuffer.allocate(3), 0).array())
+                .asString(StandardCharsets.US_ASCII)
+                .isEqualTo("old");
+    }
+
+    @Test
     @DisplayName("fails every operation while the power is off, and open handles stay invalid afterwards")
     void failsWithoutPower() throws IOException {
         DiskFile file = createDurable("file", "0123456789");

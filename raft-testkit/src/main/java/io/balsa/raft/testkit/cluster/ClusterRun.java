@@ -23,6 +23,7 @@ import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.workload.Workload;
 import io.balsa.raft.testkit.world.Bandwidth;
 import io.balsa.raft.testkit.world.DiskLosses;
+import io.balsa.raft.testkit.world.DiskRollbacks;
 import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.Trace;
@@ -302,6 +303,8 @@ public final class ClusterRun {
             new LostDisksScenario(plan.seed(), trace).run(coverage);
         } else if (draws.chance(0.08)) {
             new WaitingChangeScenario(plan.seed(), trace).run(coverage);
+        } else if (draws.chance(DiskRollbacks.SHARE)) {
+            new RollbackScenario(plan.seed(), trace).run(coverage);
         }
         if (plan.has(Trait.THIN_LINKS) && selfManagement.isEmpty()) {
             new FullLinksScenario(new ScriptedRun(FullLinks.plan(plan.seed(), /* windows= */ 1), trace)).run(coverage);

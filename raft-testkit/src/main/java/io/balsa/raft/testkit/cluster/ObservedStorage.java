@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -48,6 +49,19 @@ final class ObservedStorage extends ForwardingStorage {
     public void append(EntryRun run) {
         storage.append(run);
         observer.onWritten(server, run);
+    }
+
+    @Override
+    public CommitRecord commitRecord() {
+        CommitRecord record = super.commitRecord();
+        observer.onCommitRecordRead(server, record);
+        return record;
+    }
+
+    @Override
+    public void writeCommitRecord(CommitRecord record) {
+        observer.onCommitRecordWritten(server, record);
+        super.writeCommitRecord(record);
     }
 
     @Override

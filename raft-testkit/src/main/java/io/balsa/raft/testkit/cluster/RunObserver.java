@@ -12,6 +12,7 @@ import io.balsa.raft.message.Message;
 import io.balsa.raft.message.NodeMessage;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
@@ -161,6 +162,20 @@ final class RunObserver implements SimulatedNetwork.Watcher {
     void onWritten(SimulatedServer server, SnapshotInfo installed) {
         world.addToHash(installed.index());
         counters.onLogPrefixDropped(server.id());
+    }
+
+    void onCommitRecordRead(SimulatedServer server, CommitRecord record) {
+        world.log(server, () -> "finds " + record);
+        if (checking) {
+            oracle.onCommitRecordRead(server.id(), record);
+        }
+    }
+
+    void onCommitRecordWritten(SimulatedServer server, CommitRecord record) {
+        world.log(server, () -> "writes " + record);
+        if (checking) {
+            oracle.onCommitRecordWritten(server.id(), record);
+        }
     }
 
     void onCompacted(SimulatedServer server, long index) {

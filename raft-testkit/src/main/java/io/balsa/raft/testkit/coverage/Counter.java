@@ -198,6 +198,14 @@ public enum Counter {
     SECOND_BOOTSTRAPS_REFUSED("second bootstraps refused", 20),
     /** Disks were wiped and partly copied until only one intact copy was left, and that copy survived. */
     LAST_COPIES_KEPT("last copies kept", 100),
+    /** A server whose disk had returned to an earlier image stored the start of a repair. */
+    ROLLBACKS_NOTICED("rollbacks noticed", 100),
+    /** A disk returned to an image with entries that a later leader had replaced. */
+    ROLLBACKS_TO_CONFLICTS("rollbacks to a conflicting tail", 40),
+    /** A server restarted during the repair of a rollback. */
+    ROLLBACK_REPAIRS_RESUMED("restarts during the repair of a rollback", 40),
+    /** A majority was rolled back, and the third server kept its entries across restarts. */
+    CONTRADICTIONS_KEPT("contradictions kept", 50),
     /** A membership change succeeded after it had waited for its new voter, and another change had passed it. */
     PASSED_CHANGES_COMPLETED("passed changes completed", 100),
     /** A rolling upgrade ended with all nodes at the new levels. */

@@ -35,7 +35,11 @@ public final class Coverage {
 
     /** Counts one occurrence on a multi-group host. */
     public void count(HostCounter counter) {
-        hostCounts.add(counter, 1);
+        count(counter, 1);
+    }
+
+    public void count(HostCounter counter, long times) {
+        hostCounts.add(counter, times);
     }
 
     /** Counts occurrences in a self-managed cluster. */

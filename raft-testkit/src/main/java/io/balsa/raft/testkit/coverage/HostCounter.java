@@ -121,6 +121,10 @@ public enum HostCounter implements Floor {
     WIPES_DURING_COPIES("wipes during a copy", 100),
     /** The only host that kept its disk still had all committed entries in the end. */
     LAST_COPIES_KEPT("last copies kept by a host", 200),
+    /** A replica whose host had returned to an earlier image stored the start of a repair. */
+    ROLLBACKS_NOTICED("rollbacks noticed by a replica", 200),
+    /** Two hosts were rolled back, and the third kept its entries across restarts. */
+    CONTRADICTIONS_KEPT("contradictions kept by a host", 60),
     /** A peer was reported gone after it had restarted. */
     LATE_DEATH_REPORTS("deaths reported after the restart", 30);
 

@@ -96,7 +96,7 @@ final class GroupApplication {
             replay.limitSessions(SimulatedGroup.SESSION_LIMITS);
             replayedOracle = group.oracle;
         }
-        if (replay != null && group.oracle.equals(replayedOracle)) {
+        if (replay != null && group.isChecked() && group.oracle.equals(replayedOracle)) {
             replay.onApplied(run, index, result);
         }
     }
@@ -106,7 +106,7 @@ final class GroupApplication {
      * incomplete.
      */
     void checkDatabase(NodeId host, Map<Long, byte[]> records, long dataIndex) {
-        if (replay != null && group.oracle.equals(replayedOracle)) {
+        if (replay != null && group.isChecked() && group.oracle.equals(replayedOracle)) {
             replay.check(host, records, dataIndex);
             cluster.coverage.count(HostCounter.DATABASES_COMPARED);
         }

@@ -8,6 +8,7 @@ import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.world.DiskLosses;
+import io.balsa.raft.testkit.world.DiskRollbacks;
 import io.balsa.raft.testkit.world.FailureCauses;
 import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.Trace;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * One run of multi-group hosts: a random sequence of episodes, each of which begins and must end with all groups
@@ -27,7 +27,7 @@ public final class HostRun {
     private static final int EPISODES = 7;
 
     private final HostCluster cluster;
-    private final Supplier<HostCluster> fullLinksCluster;
+    private final Function<Plan, HostCluster> newCluster;
     private int episodes;
     private String currentEpisode = "bootstrap";
 
@@ -37,8 +37,8 @@ public final class HostRun {
     }
 
     HostRun(long seed, Optional<Trace> trace, Function<HostCluster, HostClient.Factory> clients) {
-        cluster = new HostCluster(Plan.ofHosts(seed), trace, clients);
-        fullLinksCluster = () -> new HostCluster(FullLinks.plan(seed, Hosting.GROUP_SHARE), trace, clients);
+        newCluster = plan -> new HostCluster(plan, trace, clients);
+        cluster = newCluster.apply(Plan.ofHosts(seed));
     }
 
     /** Runs a seed without a trace. */
@@ -101,10 +101,14 @@ public final class HostRun {
         if (Draws.stream(cluster.plan.seed(), "lost disks").chance(DiskLosses.SHARE)) {
             begin("lost disks");
             new LostDisksEpisode(cluster).run();
+        } else if (cluster.draws.chance(DiskRollbacks.SHARE)) {
+            begin("rollbacks, on new hosts");
+            new HostRollbacks(newCluster.apply(cluster.plan)).run(cluster.coverage);
         }
         if (cluster.plan.has(Trait.THIN_LINKS)) {
             begin("full links, on new hosts");
-            new FullHostLinks(fullLinksCluster.get()).run(cluster.coverage);
+            new FullHostLinks(newCluster.apply(FullLinks.plan(cluster.plan.seed(), Hosting.GROUP_SHARE)))
+                    .run(cluster.coverage);
         }
     }
 

@@ -89,7 +89,7 @@ final class ReplicaDatabase implements SimulatedCorruption.Rules {
 
     private void onStep(SimulatedDatabase.Step step) {
         if (step == SimulatedDatabase.Step.COMMIT) {
-            group.oracle.onTransaction(host.member.id());
+            group.events().onTransaction(host.member.id());
             if (!draws.chance(0.1)) {
                 return; // commits are so frequent that they would otherwise trigger almost every armed fault
             }

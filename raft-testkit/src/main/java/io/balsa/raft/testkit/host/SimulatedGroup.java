@@ -10,6 +10,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
+import io.balsa.raft.testkit.oracle.ServerEvents;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.workload.OutcomeCounts;
 import java.nio.ByteBuffer;
@@ -52,6 +53,7 @@ final class SimulatedGroup {
     boolean corruptsDatabases = true;
 
     private final HostCluster cluster;
+    private boolean checked = true;
 
     SimulatedGroup(HostCluster cluster, int id, List<SimulatedHost> hosts) {
         this.cluster = cluster;
@@ -85,6 +87,20 @@ final class SimulatedGroup {
      */
     void forkHistory(long index) {
         oracle = oracle.forkAt(index);
+    }
+
+    /** Ends the checks that can follow only one history. All replicas must be down. */
+    void stopChecking() {
+        checked = false;
+    }
+
+    boolean isChecked() {
+        return checked;
+    }
+
+    /** The oracle, for as long as it checks the group. */
+    ServerEvents events() {
+        return checked ? oracle : new ServerEvents() {};
     }
 
     /** The running replicas on these hosts. */
@@ -278,7 +294,9 @@ final class SimulatedGroup {
     /** Runs a check and records any failure. The future or node that calls this method would swallow an exception. */
     private void check(Runnable rule) {
         try {
-            rule.run();
+            if (checked) {
+                rule.run();
+            }
         } catch (RuntimeException e) {
             cluster.fail(this, e);
         }

@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.host;
 
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.core.SafetyViolation;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.Probe;
@@ -66,6 +67,7 @@ final class SimulatedHost extends SimulatedProcess {
     private int crashes;
     private @Nullable String expectedCorruptFile; // a corrupt file because of which a replica may refuse to open
     private boolean refused;
+    private boolean expectsContradiction;
 
     SimulatedHost(HostCluster cluster, int number) {
         this(cluster, number, Draws.stream(cluster.plan.seed(), "host " + number));
@@ -106,7 +108,11 @@ final class SimulatedHost extends SimulatedProcess {
     }
 
     Optional<SimulatedReplica> replica(SimulatedGroup group) {
-        return Optional.ofNullable(replicas.get(group.id)).filter(SimulatedReplica::isRunning);
+        return replicaEvenIfFailed(group.id).filter(SimulatedReplica::isRunning);
+    }
+
+    Optional<SimulatedReplica> replicaEvenIfFailed(int group) {
+        return Optional.ofNullable(replicas.get(group));
     }
 
     /** The replicas that are built but not running. */
@@ -311,7 +317,14 @@ final class SimulatedHost extends SimulatedProcess {
 
     // --- checks; codes such as G4 name invariants in docs/internals/invariants.md ---
 
+    void expectContradiction() {
+        expectsContradiction = true;
+    }
+
     void onFailure(Object where, Throwable cause) {
+        if (expectsContradiction && cause instanceof SafetyViolation violation && violation.isContradiction()) {
+            return;
+        }
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
             if (reason instanceof CorruptionException corruption
                     && corruption.file().equals(expectedCorruptFile)) {

@@ -20,6 +20,7 @@ import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -29,7 +30,7 @@ import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.HostCounter;
-import io.balsa.raft.testkit.oracle.SafetyOracle;
+import io.balsa.raft.testkit.oracle.ServerEvents;
 import io.balsa.raft.testkit.oracle.TimeEntries;
 import io.balsa.raft.testkit.oracle.TimePace;
 import io.balsa.raft.testkit.plan.Trait;
@@ -61,7 +62,7 @@ final class SimulatedReplica implements Probe {
     final BlockingPoint cycleBlockingPoint = new BlockingPoint(); // after the consensus agent has read the clock
     private final HostCluster cluster;
     private final SimulatedGroup group;
-    private final SafetyOracle oracle;
+    private final ServerEvents oracle;
     private final NodeId id;
     private final Seams seams;
     private final CounterMachine machine;
@@ -92,12 +93,16 @@ final class SimulatedReplica implements Probe {
         this.group = group;
         this.seams = seams;
         cluster = host.cluster;
-        oracle = group.oracle;
+        oracle = group.events();
         id = host.member.id();
         machine = new CounterMachine(group, applyBlockingPoint);
         timers = group.application.has(Trait.TIMED)
                 ? Optional.of(new Timers(
-                        machine, oracle.time(), cluster.world::nowNanos, cluster.plan.driftPpm(), cluster.coverage))
+                        machine,
+                        group.oracle.time(),
+                        cluster.world::nowNanos,
+                        cluster.plan.driftPpm(),
+                        cluster.coverage))
                 : Optional.empty();
         StateMachine outermost = timers.isPresent() ? timers.get() : machine;
         boolean durable = group.application.has(Trait.DURABLE);
@@ -438,6 +443,19 @@ final class SimulatedReplica implements Probe {
                 host.onFailure(SimulatedReplica.this, e);
                 throw e;
             }
+        }
+
+        @Override
+        public CommitRecord commitRecord() {
+            CommitRecord record = super.commitRecord();
+            oracle.onCommitRecordRead(id, record);
+            return record;
+        }
+
+        @Override
+        public void writeCommitRecord(CommitRecord record) {
+            oracle.onCommitRecordWritten(id, record);
+            super.writeCommitRecord(record);
         }
 
         @Override

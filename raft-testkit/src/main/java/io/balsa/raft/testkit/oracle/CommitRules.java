@@ -42,6 +42,8 @@ final class CommitRules {
             Electorate committedBy = requireQuorum(view, last, before);
             committedLog.extend(view.log, last, term);
             fullCheck.onCommitted(committedBy, term);
+        } else if (view.ledTerm == term && ready.term() == term) {
+            committedLog.onLateCommit(term, last);
         }
     }
 

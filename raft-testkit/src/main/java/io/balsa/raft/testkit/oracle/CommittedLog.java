@@ -3,6 +3,8 @@ package io.balsa.raft.testkit.oracle;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Arrays;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
 /**
@@ -19,6 +21,8 @@ final class CommittedLog {
     private final LoggedMemberships memberships;
     final InitialStores initialStores = new InitialStores(); // of rival first entries too
     private long forcedIndex; // of the forced membership after a restore; 0 if there is none
+    // by term: its leader's commit index, if a later leader committed that entry first
+    private final NavigableMap<Long, Long> lateCommits = new TreeMap<>();
     private int size;
     private int startOfLastTerm = 1;
     private int startOfLastCommitTerm = 1;
@@ -129,6 +133,17 @@ final class CommittedLog {
             lastCommands[size] = log.isCommand(size + 1L) ? size + 1 : (int) lastCommandUpTo(size);
             size++;
         }
+    }
+
+    /** Records that the leader of this term has committed an entry that was committed already. */
+    void onLateCommit(long term, long index) {
+        lateCommits.put(term, index);
+    }
+
+    /** Whether a leader of this term or of an earlier one has committed the entry. */
+    boolean wasCommittedBy(long term, long index) {
+        return index <= committedBefore(term + 1)
+                || lateCommits.headMap(term, true).values().stream().anyMatch(late -> index <= late);
     }
 
     /** The last index committed in an earlier term, which a leader of this term must have (S4). */

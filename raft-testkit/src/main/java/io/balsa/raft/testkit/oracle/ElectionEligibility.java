@@ -103,13 +103,13 @@ final class ElectionEligibility {
         return !pendingWrites.isEmpty() && nowNanos - diskProgressNanos >= limits.maxSyncNanos();
     }
 
-    /** Whether it lost durable entries to corruption and has not been repaired in this incarnation. */
+    /** Whether it lost durable entries and has not been repaired in this incarnation. */
     boolean isUnderRepair(RaftCore core) {
         LogPosition last = new LogPosition(core.lastIndex(), core.termAt(core.lastIndex()));
         isLogComplete |= last.isAtLeastAsUpToDateAs(view.promisedEnd);
         // Only the core knows when a repair of unknown extent ends. StoreView.finishRepair checks its decision.
         isLogComplete |= view.promisedEnd.index() == Long.MAX_VALUE && !core.isUnderRepair();
-        return !isLogComplete;
+        return !isLogComplete || (view.losses.mayBeginRepair() && core.isUnderRepair());
     }
 
     /** Whether its log names another store, or none although the store may have replaced a lost one. */

@@ -60,6 +60,14 @@ final class ProgressRules {
         }
     }
 
+    /** A rejection at the match index may lower that index, but not below the leader's commit index. */
+    void onRejected(AppendEntriesRejected reply, long commitIndex) {
+        Peer peer = peer(reply.term(), reply.from());
+        if (peer.minMatchIndex <= reply.rejectedIndex() && reply.rejectedIndex() <= peer.acknowledged) {
+            peer.minMatchIndex = Math.min(peer.minMatchIndex, commitIndex);
+        }
+    }
+
     /** Checks the leader's current view of a follower against the previous one. */
     void check(long leaderTerm, PeerProgress current) {
         Peer peer = peer(leaderTerm, current.id());

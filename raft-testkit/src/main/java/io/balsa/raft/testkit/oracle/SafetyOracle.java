@@ -9,11 +9,13 @@ import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.PeerProgress;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.message.AppendEntriesRejected;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.runtime.agent.StoreMark;
 import io.balsa.raft.session.SessionLimits;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -190,6 +192,31 @@ public final class SafetyOracle implements ServerEvents {
         view(id).isCorrupted = true;
     }
 
+    /**
+     * Records that the stopped server's disk has returned to an earlier image, which was not under repair. The store still counts for the
+     * lost entries, so the run must keep it from electing a leader without them while {@link #hasUnnoticedLoss} holds.
+     */
+    public void onRolledBack(NodeId id) {
+        view(id).isRolledBack = true;
+    }
+
+    /** Whether a rolled-back server has neither stored the start of a repair nor caught up. */
+    public boolean hasUnnoticedLoss(NodeId id) {
+        return view(id).isRolledBack || view(id).store().hasUnnoticedLoss();
+    }
+
+    /** Called after {@link #onStart}. */
+    @Override
+    public void onCommitRecordRead(NodeId id, CommitRecord record) {
+        view(id).commitRecords.onRead(record);
+    }
+
+    /** Called before the write, because a write that fails may still reach the disk. */
+    @Override
+    public void onCommitRecordWritten(NodeId id, CommitRecord record) {
+        runningView(id, "records a commit").commitRecords.onWritten(record);
+    }
+
     /** A host is about to delete this replica. Any later store must begin with its term and vote (D1, D2). */
     public void expectTombstone(NodeId id) {
         view(id).keepsVoteWhenDeleted = true;
@@ -251,8 +278,13 @@ public final class SafetyOracle implements ServerEvents {
         }
         onStep(id, input);
         view.effects.onStep(core, input);
+        view.commitRecords.onStep(input);
+        view.losses.onStep(input);
         if (input instanceof Input.Received received && core.role() == RaftRole.LEADER) {
             view.progress.onReceived(core.currentTerm(), received.message());
+            if (received.message() instanceof AppendEntriesRejected reply && reply.term() == core.currentTerm()) {
+                view.progress.onRejected(reply, core.commitIndex());
+            }
         }
     }
 
@@ -279,6 +311,8 @@ public final class SafetyOracle implements ServerEvents {
         }
         onReady(id, CoreState.of(core), ready);
         view.effects.checkLastStep(core);
+        view.commitRecords.onReady(core, ready);
+        view.losses.onReady(core, ready);
         if (ready.role() == RaftRole.LEADER) {
             for (PeerProgress follower : core.followers()) {
                 view.progress.check(ready.term(), follower);

@@ -5,6 +5,7 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.message.Message;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -14,24 +15,30 @@ import java.util.List;
 /** Receives what the servers of a run do. {@link SafetyOracle} checks these events, and describes each. */
 public interface ServerEvents {
 
-    void onStart(NodeId id, StoredState stored, List<EntryRun> entries);
+    default void onStart(NodeId id, StoredState stored, List<EntryRun> entries) {}
 
-    void onCorrupted(NodeId id);
+    default void onCorrupted(NodeId id) {}
 
-    void onStep(NodeId id, RaftCore core, Input input);
+    default void onStep(NodeId id, RaftCore core, Input input) {}
 
-    void onReady(NodeId id, RaftCore core, Ready ready);
+    default void onReady(NodeId id, RaftCore core, Ready ready) {}
 
-    void onDurable(NodeId id, long number);
+    default void onDurable(NodeId id, long number) {}
 
-    void onSent(Message message);
+    default void onSent(Message message) {}
 
-    void onSnapshotTaken(NodeId id, SnapshotInfo snapshot);
+    default void onSnapshotTaken(NodeId id, SnapshotInfo snapshot) {}
 
-    void onSnapshotReceived(NodeId id, SnapshotInfo snapshot);
+    default void onSnapshotReceived(NodeId id, SnapshotInfo snapshot) {}
 
     /** The run asks this before it destroys more data. */
-    boolean isUnderRepair(NodeId id);
+    default boolean isUnderRepair(NodeId id) {
+        return false;
+    }
+
+    default void onCommitRecordRead(NodeId id, CommitRecord record) {}
+
+    default void onCommitRecordWritten(NodeId id, CommitRecord record) {}
 
     default void onCrash(NodeId id) {}
 

@@ -30,16 +30,22 @@ final class ServerView {
     record Write(
             long number,
             Optional<HardState> hardState,
-            boolean endsRepair,
+            Optional<LogPosition> repair,
             Optional<SnapshotInfo> install,
             List<EntryRun> runs,
             List<long[]> hashes) {
 
+        boolean endsRepair() {
+            return repair.equals(Optional.of(LogPosition.ZERO));
+        }
+
         /** Applies the writes to the store. */
         void applyTo(StoreView store) {
             hardState.ifPresent(store::write);
-            if (endsRepair) {
+            if (endsRepair()) {
                 store.finishRepair();
+            } else {
+                repair.ifPresent(store::beginRepair);
             }
             install.ifPresent(store::install);
             for (int i = 0; i < runs.size(); i++) {
@@ -58,7 +64,9 @@ final class ServerView {
     final PendingAcknowledgements pendingAcknowledgements = new PendingAcknowledgements();
     final AcknowledgedTail acknowledged = new AcknowledgedTail(this);
     final MessageEffects effects = new MessageEffects();
+    final LossRules losses = new LossRules(this);
     final ProgressRules progress;
+    final CommitRecordRules commitRecords;
     final Optional<RaftConfig> config;
     private final CommittedLog committedLog;
     Optional<ElectionRules> elections = Optional.empty(); // of the current incarnation
@@ -73,6 +81,7 @@ final class ServerView {
     boolean isUp;
     boolean hasStarted;
     boolean keepsVoteWhenDeleted; // a new store inherits term and vote
+    boolean isRolledBack; // it will start from an earlier image of its disk
     boolean isCorrupted; // its disk has lost an unknown amount of data
     // the end of its durable log at startup, counting entries lost to corruption
     LogPosition promisedEnd = LogPosition.ZERO;
@@ -106,6 +115,7 @@ final class ServerView {
         transfers = new TransferRules(
                 this, config.orElseGet(RaftConfig::defaults).electionTimeout().toNanos());
         progress = new ProgressRules(id);
+        commitRecords = new CommitRecordRules(this, committedLog);
         snapshots = new SnapshotRules(this, committedLog);
     }
 
@@ -169,7 +179,7 @@ final class ServerView {
             writes.add(new Write(
                     ready.number(),
                     ready.hardState(),
-                    ready.endsRepair(),
+                    ready.repair(),
                     ready.snapshots().install(),
                     ready.entries(),
                     hashes));
@@ -240,6 +250,7 @@ final class ServerView {
     void replaceStore(long storeId) {
         if (hasStarted) {
             lostStores.put(store.id, store);
+            losses.onWiped(store);
         }
         LoggedMemberships.Entry initial = new LoggedMemberships.Entry(0, initialMembership);
         store = new StoreView(id, storeId, committedLog, initial);

@@ -74,6 +74,8 @@ final class StartRules {
         if (!view.hasStarted || view.store().id != storeId) {
             checkNewStore();
             view.replaceStore(storeId);
+        } else if (view.isRolledBack) {
+            view.store().onRolledBack();
         } else {
             checkHardState();
             checkSnapshot();
@@ -94,6 +96,8 @@ final class StartRules {
         view.log.copyFrom(recoveredLog);
         view.commitIndex = snapshotIndex();
         view.isCorrupted = false;
+        view.isRolledBack = false;
+        view.losses.onStart();
         view.snapshots.onStart(base.index());
         view.mayCampaign = view.considersItselfVoter();
         view.isUp = true;
@@ -148,9 +152,12 @@ final class StartRules {
 
     private void checkLog() {
         StoreView store = view.store();
-        // A pending write that ends the repair may have reached the disk. If so, the promised end has changed.
-        if (view.writes.stream().anyMatch(ServerView.Write::endsRepair)
-                && !promisedEnd.equals(store.expectedPromisedEnd(recoveredLog))) {
+        // A pending write that begins or ends a repair may have reached the disk. If so, the promised end has changed.
+        boolean mayHaveEnded = view.writes.stream().anyMatch(ServerView.Write::endsRepair);
+        if (isUnderRepair()
+                && view.writes.stream().anyMatch(write -> write.repair().equals(Optional.of(promisedEnd)))) {
+            store.beginRepair(promisedEnd);
+        } else if (mayHaveEnded && !promisedEnd.equals(store.expectedPromisedEnd(recoveredLog))) {
             store.finishRepair();
         }
         long synced = store.log.last();
@@ -160,6 +167,9 @@ final class StartRules {
         }
         List<ServerView.Write> writes = new ArrayList<>(view.writes);
         for (ServerView.Write write : writes) {
+            if (!mayHaveEnded) {
+                write.repair().ifPresent(store::beginRepair); // durable no later than the entries after it
+            }
             if (write.install().isPresent()) {
                 store.install(write.install().get());
                 if (matchesRecovered(store.log)) {

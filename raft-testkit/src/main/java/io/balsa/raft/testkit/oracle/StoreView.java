@@ -35,8 +35,8 @@ final class StoreView {
     private long acknowledgedHash;
     // the end of the log before the corruption, which the store remembers
     private LogPosition promisedEnd = LogPosition.ZERO;
-    // the logs held before the corruption, until the repair ends
-    private final List<LogMirror> logsBeforeCorruption = new ArrayList<>();
+    // the logs held before a corruption or a rollback, until the repair ends
+    private final List<LogMirror> logsBeforeLoss = new ArrayList<>();
     private boolean underRepair;
 
     /** Creates an empty store with this initial membership. */
@@ -95,8 +95,7 @@ final class StoreView {
      */
     boolean countsFor(long index, long hash) {
         return holds(index, hash)
-                || (!logsBeforeCorruption.isEmpty()
-                        && logsBeforeCorruption.stream().anyMatch(log -> log.has(index, hash)));
+                || (!logsBeforeLoss.isEmpty() && logsBeforeLoss.stream().anyMatch(log -> log.has(index, hash)));
     }
 
     /**
@@ -115,13 +114,34 @@ final class StoreView {
 
     /** Records that corruption destroyed the entries after the current end of the log. */
     void onCorrupted(LogPosition formerEnd, LogMirror formerLog) {
-        promisedEnd = formerEnd;
+        remember(formerLog);
+        beginRepair(formerEnd);
+    }
+
+    /** Records a return to an earlier image. The store has forgotten its later votes, and does not know what it has lost. */
+    void onRolledBack() {
+        remember(log);
+        state = HardState.INITIAL;
+        votes.clear();
+        promisedEnd = LogPosition.ZERO;
+        underRepair = false;
+    }
+
+    private void remember(LogMirror formerLog) {
         LogMirror copy = new LogMirror(
                 committedLog,
                 new LoggedMemberships.Entry(0, formerLog.memberships().latest().membership()));
         copy.copyFrom(formerLog);
-        logsBeforeCorruption.add(copy);
+        logsBeforeLoss.add(copy);
+    }
+
+    void beginRepair(LogPosition target) {
+        promisedEnd = target;
         underRepair = true;
+    }
+
+    boolean hasUnnoticedLoss() {
+        return !underRepair && !logsBeforeLoss.isEmpty();
     }
 
     /** Whether it has lost entries that are not yet restored. */
@@ -141,7 +161,7 @@ final class StoreView {
      */
     void finishRepair() {
         LogPosition last = new LogPosition(last(), lastTerm());
-        for (LogMirror before : logsBeforeCorruption) {
+        for (LogMirror before : logsBeforeLoss) {
             if (!last.isAtLeastAsUpToDateAs(before.position())) {
                 throw new Violation(
                         "D4",
@@ -153,10 +173,14 @@ final class StoreView {
     }
 
     private void endRepairIfComplete() {
+        if (hasUnnoticedLoss()) {
+            logsBeforeLoss.removeIf(
+                    before -> new LogPosition(last(), lastTerm()).isAtLeastAsUpToDateAs(before.position()));
+        }
         if (!underRepair || !new LogPosition(last(), lastTerm()).isAtLeastAsUpToDateAs(promisedEnd)) {
             return;
         }
-        for (LogMirror before : logsBeforeCorruption) {
+        for (LogMirror before : logsBeforeLoss) {
             long common = Math.min(before.last(), committedLog.size());
             while (!before.matchesCommittedUpTo(common)) {
                 common--;
@@ -168,7 +192,7 @@ final class StoreView {
                                 + " committed entries that it had before the corruption");
             }
         }
-        logsBeforeCorruption.clear();
+        logsBeforeLoss.clear();
         underRepair = false;
     }
 

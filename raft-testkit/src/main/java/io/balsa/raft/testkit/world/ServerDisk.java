@@ -198,6 +198,9 @@ public final class ServerDisk implements SimulatedDisk.Faults {
     }
 
     private boolean cutsAtWrite(Operation operation, String file) {
+        if (file.startsWith("commits")) {
+            return false; // the commit record belongs to no batch of the log thread
+        }
         boolean cutsNow = operation == Operation.WRITE && (isLogFile(file) ? cutInLogArmed : cutInHardStateArmed);
         cutInHardStateArmed &= !cutsNow;
         cutInLogArmed &= !cutsNow;

@@ -91,6 +91,16 @@ public final class SimulatedDatabase {
         return lost;
     }
 
+    /** Returns an action that makes the database what a crash now could leave. The node must be down for that action. */
+    Runnable image() {
+        List<Transaction> image = List.copyOf(transactions);
+        return () -> {
+            delete();
+            transactions.addAll(image);
+            crash();
+        };
+    }
+
     /** Makes the next start use {@code rebuildState()}. */
     public void requestRebuild() {
         rebuildRequested = true;

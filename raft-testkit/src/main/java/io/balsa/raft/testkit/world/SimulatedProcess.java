@@ -4,6 +4,7 @@ import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.testkit.SimulatedDisk;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The disk, clock and threads of a simulated server or host, across crashes and restarts. */
@@ -57,6 +58,17 @@ public abstract class SimulatedProcess implements WorldScheduler.Timing {
     /** The other disk must use {@link #diskFaults}. */
     protected final void replaceDisk(SimulatedDisk other) {
         disk = other;
+    }
+
+    /** Takes an image of the disk and of these databases. The result returns them to that image, while the process is down. */
+    public final Runnable image(List<SimulatedDatabase> databases) {
+        SimulatedDisk image = disk.image();
+        List<Runnable> rollbacks =
+                databases.stream().map(SimulatedDatabase::image).toList();
+        return () -> {
+            disk = image.image();
+            rollbacks.forEach(Runnable::run);
+        };
     }
 
     /** Performs one disk operation on behalf of the application, so that an armed fault can hit it. */

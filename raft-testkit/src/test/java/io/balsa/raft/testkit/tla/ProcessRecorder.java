@@ -128,6 +128,9 @@ final class ProcessRecorder {
     private void compare(RaftCore core, Set<List<Long>> served) {
         CoreView now = CoreView.of(core);
         expected = before;
+        if (membership == null) { // before the first step
+            commit("RecallCommit", now.commit());
+        }
         if (now.term() != before.term()) {
             recordTerm(now);
         }
@@ -238,6 +241,10 @@ final class ProcessRecorder {
         boolean sameTerm = now.term() == before.term();
         if (sameTerm && !before.follows()) {
             run.add("StepDown", id);
+        }
+        if (now.underRepair() && !before.underRepair()) {
+            hasRepairBound = false;
+            write("BeginRepair");
         }
         Message message = messageOf(now.term());
         if (message instanceof RequestVote request
