@@ -61,7 +61,8 @@ public interface MembershipAdmin {
      * <ul>
      *   <li>Adding a voter waits for a learner with that id and address, and promotes it. If it is a voter already, it must
      *       reply and be able to vote. Priority 0 keeps an existing member's priority.
-     *   <li>Removing a non-member succeeds only if the leader remembers it as a member, or if its replacement votes.
+     *   <li>Removing a non-member succeeds only if the leader remembers it as a member, or if its replacement votes. A
+     *       replacement is refused if another server has taken the removed voter's place.
      *   <li>A new leader, an uncommitted change, a transfer or a lagging learner to promote delays the request for up to two
      *       election timeouts before it is refused.
      *   <li>A condition on the membership index still applies, and an earlier attempt changes that index.

@@ -11,7 +11,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /** Computes the result of a membership change, and the intermediate memberships that lead to it. */
 final class ChangedMembership {
@@ -61,16 +60,14 @@ final class ChangedMembership {
      * Applies a repeated change, which an earlier attempt may have made in part or in full. Completed steps are
      * skipped, but only if an earlier attempt could have produced the current membership. Otherwise a mistyped id would
      * turn a replacement into a plain removal or addition.
-     *
-     * @param wasMember whether a server is known to have been a member
      */
-    static Membership ofRepeated(Membership before, MembershipChange change, Predicate<NodeId> wasMember)
-            throws Refused {
+    static Membership ofRepeated(Membership before, MembershipChange change, RaftLog log) throws Refused {
         List<NodeId> added = change.steps().stream()
                 .filter(MembershipChange.Add.class::isInstance)
                 .map(PendingChange::serverOf)
                 .toList();
         boolean anyAddedIsVoter = added.stream().anyMatch(id -> isVoterOrWiped(before, id));
+        boolean skipsRemoval = false;
         boolean allAddedAreMembers = added.stream().allMatch(before::contains);
         ChangedMembership changed = new ChangedMembership(before);
         for (MembershipChange.Step step : change.steps()) {
@@ -81,10 +78,35 @@ final class ChangedMembership {
                 require(!anyAddedIsVoter, ChangeRefusal.ALREADY_A_MEMBER);
                 changed.apply(step);
             } else {
-                require(anyAddedIsVoter || (allAddedAreMembers && wasMember.test(id)), ChangeRefusal.NOT_A_MEMBER);
+                skipsRemoval = true;
+                require(anyAddedIsVoter || (allAddedAreMembers && log.wasMember(id)), ChangeRefusal.NOT_A_MEMBER);
             }
         }
-        return changed.result();
+        Membership after = changed.result();
+        if (skipsRemoval && !anyAddedIsVoter && added.stream().anyMatch(after::isVoter)) {
+            require(!hasSurplusVoter(after, change, log), ChangeRefusal.NOT_A_MEMBER);
+        }
+        return after;
+    }
+
+    /**
+     * Whether a repeated replacement would end with more voters than its first attempt, because another server has taken the seat.
+     * If the log no longer shows that attempt, an even number of voters counts as one too many.
+     */
+    private static boolean hasSurplusVoter(Membership after, MembershipChange change, RaftLog log) {
+        List<NodeId> named =
+                change.steps().stream().map(PendingChange::serverOf).toList();
+        return log.retainedMemberships().stream()
+                .filter(first -> !first.isJoint() && named.stream().allMatch(first::contains))
+                .findFirst()
+                .map(first -> votersExcept(after, named) > votersExcept(first, named))
+                .orElse(votersExcept(after, List.of()) % 2 == 0);
+    }
+
+    private static long votersExcept(Membership membership, List<NodeId> excluded) {
+        return membership.members().keySet().stream()
+                .filter(id -> isVoterOrWiped(membership, id) && !excluded.contains(id))
+                .count();
     }
 
     /** A learner with a recorded store id is a voter that lost its disk. The leader restores its vote automatically. */

@@ -108,7 +108,7 @@ final class MembershipChanger {
         }
         Membership before = log.membership();
         Membership target = input.repeatable()
-                ? ChangedMembership.ofRepeated(before, change, log::wasMember)
+                ? ChangedMembership.ofRepeated(before, change, log)
                 : ChangedMembership.of(before, change);
         if (!target.equals(before) && !hasQuorum(target)) {
             throw new ChangedMembership.Refused(ChangeRefusal.QUORUM_LOST);

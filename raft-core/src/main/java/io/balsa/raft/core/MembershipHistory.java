@@ -106,6 +106,11 @@ final class MembershipHistory {
         copyLatest();
     }
 
+    /** The retained memberships, oldest first. */
+    List<Membership> retained() {
+        return memberships.stream().map(IndexedMembership::membership).toList();
+    }
+
     boolean wasMember(NodeId id) {
         return formerMembers.contains(id) || memberships.stream().anyMatch(logged -> logged.membership.contains(id));
     }

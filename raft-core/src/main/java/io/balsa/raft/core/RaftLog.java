@@ -185,6 +185,10 @@ final class RaftLog {
      * Whether {@code id} is known to be, or to have been, a member. After a restart, members from before the snapshot
      * are unknown, except for the initial ones.
      */
+    List<Membership> retainedMemberships() {
+        return memberships.retained();
+    }
+
     boolean wasMember(NodeId id) {
         return memberships.wasMember(id);
     }

@@ -436,6 +436,39 @@ class RepeatedChangeTest {
         }
 
         @Test
+        void doesNotReplaceAVoterThatAnotherServerHasReplaced() {
+            repeatReplacementAfter(begin().remove(id(3)).addVoter(member(5)));
+
+            assertThat(outcomes()).endsWith("3 NOT_A_MEMBER");
+            assertThat(voters(leader)).containsExactly(1L, 2L, 5L);
+        }
+
+        @Test
+        void doesNotReplaceAVoterThatWasReplacedInTwoSteps() {
+            repeatReplacementAfter(begin().addVoter(member(5)), begin().remove(id(3)));
+
+            assertThat(outcomes()).endsWith("4 NOT_A_MEMBER");
+        }
+
+        @Test
+        void fillsTheSeatOfARemovedVoter() {
+            repeatReplacementAfter(begin().remove(id(3)));
+
+            assertThat(voters(leader)).containsExactly(1L, 2L, 4L);
+        }
+
+        private void repeatReplacementAfter(MembershipChange... others) {
+            change(begin().addLearner(member(4)));
+            acknowledgeUntilIdle(2, 3, 4);
+            for (MembershipChange other : others) {
+                change(other);
+                acknowledgeUntilIdle(2, 3, 4, 5);
+            }
+            changeRepeatably(REPLACE);
+            acknowledgeUntilIdle(2, 4, 5);
+        }
+
+        @Test
         @DisplayName("is refused in a state that no earlier attempt could have produced")
         void refusedInAnUnrelatedState() {
             change(begin().addLearner(member(4)));
