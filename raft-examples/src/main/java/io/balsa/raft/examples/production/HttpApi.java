@@ -18,10 +18,11 @@ import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The HTTP API: {@code POST /numbers}, {@code GET /health}, {@code GET /metrics}. */
+/** The HTTP API: {@code POST /numbers}, {@code GET /health}, {@code GET /metrics}, and {@code POST /bootstrap} for the operator. */
 final class HttpApi implements AutoCloseable {
 
     private static final int SHUTDOWN_GRACE_SECONDS = 5;
@@ -60,6 +61,7 @@ final class HttpApi implements AutoCloseable {
         api.listener.server().createContext("/numbers", handler("POST", api::number));
         api.listener.server().createContext("/health", handler("GET", api::health));
         api.listener.server().createContext("/metrics", handler("GET", api::metrics));
+        api.listener.server().createContext("/bootstrap", handler("POST", api::bootstrap));
         api.listener.server().setExecutor(api.threads);
         return api;
     }
@@ -73,9 +75,18 @@ final class HttpApi implements AutoCloseable {
      * number may have been used, so a retry can leave a gap.
      */
     private Answer number() throws InterruptedException, ExecutionException {
+        return await(node.propose(new byte[0])
+                .thenApply(applied -> new Answer(201, Long.toString(Numbers.decode(applied.result())))));
+    }
+
+    /** Starts a new cluster, and changes nothing if the cluster exists. */
+    private Answer bootstrap() throws InterruptedException, ExecutionException {
+        return await(node.membership().bootstrap().thenApply(history -> new Answer(200, "the cluster exists")));
+    }
+
+    private static Answer await(Future<Answer> answer) throws InterruptedException, ExecutionException {
         try {
-            byte[] result = node.propose(new byte[0]).get().result();
-            return new Answer(201, Long.toString(Numbers.decode(result)));
+            return answer.get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RaftException failure) {
                 return new Answer(

@@ -8,6 +8,7 @@ import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.transport.http.HttpTransport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +16,10 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One server; its argument is the configuration file. It shuts down gracefully on SIGTERM and is crash-safe. */
+/**
+ * One server. Its arguments are the configuration file and {@code --explicit-bootstrap}, without which empty servers start a cluster by
+ * themselves. It shuts down gracefully on SIGTERM and is crash-safe.
+ */
 final class NumberService {
 
     private static final Logger LOG = LoggerFactory.getLogger(NumberService.class);
@@ -24,16 +28,17 @@ final class NumberService {
     private final RaftNode node;
     private final HttpApi http;
 
-    private NumberService(ServiceConfig config) throws IOException {
+    private NumberService(ServiceConfig config, List<String> arguments) throws IOException {
         this.config = config;
-        node = assemble(config);
+        RaftNode.Builder builder = assemble(config);
+        node = (arguments.contains("--explicit-bootstrap") ? builder.explicitBootstrap() : builder).build();
         http = HttpApi.bind(node, config.http()); // if the port is taken, fail before the node joins the cluster
     }
 
     public static void main(String[] args) {
         int exitCode = 0;
         try {
-            NumberService service = new NumberService(ServiceConfig.read(Path.of(args[0])));
+            NumberService service = new NumberService(ServiceConfig.read(Path.of(args[0])), List.of(args));
             service.node.start();
             service.http.start();
             // Balsa installs no shutdown hook, because only the application knows the order in which to stop its parts.
@@ -49,7 +54,7 @@ final class NumberService {
         System.exit(exitCode);
     }
 
-    private static RaftNode assemble(ServiceConfig config) {
+    private static RaftNode.Builder assemble(ServiceConfig config) {
         RaftNode.Builder builder = RaftNode.builder()
                 .cluster(config.cluster())
                 .id(config.id())
@@ -66,7 +71,7 @@ final class NumberService {
                         .build())
                 .events(EventLogConfig.of(config.events()).create());
         config.members().forEach(builder::member);
-        return builder.build();
+        return builder;
     }
 
     /**

@@ -64,8 +64,13 @@ class NumberServiceTest {
             start(
                     id,
                     configOf(id)
-                            .replace("authority.pem", certificates.authorities().toString()));
+                            .replace("authority.pem", certificates.authorities().toString()),
+                    "--explicit-bootstrap");
         }
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .until(() -> get(1, "/health").body().contains("AWAITS_BOOTSTRAP"));
+        await().atMost(Duration.ofMinutes(1)).until(() -> post(HttpRequest.newBuilder(uri(1, "/bootstrap"))) == 200);
         long first = number(1);
         assertThat(number(2)).isGreaterThan(first);
         assertThat(get(3, "/health").statusCode()).isEqualTo(200);
@@ -84,7 +89,7 @@ class NumberServiceTest {
     }
 
     @Test
-    @DisplayName("runs with a shared secret instead of certificates")
+    @DisplayName("runs with a shared secret instead of certificates, and bootstraps by itself without the option")
     void runsWithASharedSecret() throws Exception {
         Files.writeString(folder.resolve("raft.secret"), "one secret for all the servers of this test");
         for (int id : ALL) {
@@ -128,9 +133,11 @@ class NumberServiceTest {
         return config;
     }
 
-    private void start(int id, String config) throws IOException {
+    private void start(int id, String config, String... options) throws IOException {
         Files.writeString(folder.resolve("server-" + id + ".jsonc"), config);
-        servers.add(Examples.start(folder, NumberService.class.getName(), "server-" + id + ".jsonc"));
+        List<String> arguments = new ArrayList<>(List.of(options));
+        arguments.add(0, "server-" + id + ".jsonc");
+        servers.add(Examples.start(folder, NumberService.class.getName(), arguments.toArray(String[]::new)));
     }
 
     private String httpPort(int id) {
