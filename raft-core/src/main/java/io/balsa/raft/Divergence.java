@@ -5,7 +5,7 @@ import java.util.Objects;
 
 /**
  * Reports that a server's state machine returned different results from the majority for the same commands. Causes
- * include nondeterminism, faulty memory and a build that changes results without a new {@link RaftConfig#resultsVersion}.
+ * include nondeterminism, faulty memory, rolled-back disks and a build that changes results without a new {@link RaftConfig#resultsVersion}.
  *
  * <p>At every multiple of {@link RaftConfig#divergenceInterval}, and when commands pause, each server sends the leader a hash of all commands
  * and results so far. A server whose hash differs from a majority of voters is logged, with the first differing index,

@@ -8,7 +8,8 @@ import java.util.Objects;
  *
  * @param live whether the node is running; if not, restart it
  * @param ready whether it can serve: it is a member, knows a leader, has caught up since it started, lags by less than
- *     {@link RaftConfig#silenceThreshold}, is not in quarantine, has its vote back if it lost data, and its disk and its
+ *     {@link RaftConfig#silenceThreshold}, is not in quarantine, has its vote back if it lost data, is not contradicted,
+ *     is not a restored or forced sole voter beside a leader of another history, and its disk and its
  *     consensus, apply and load threads make progress
  * @param problems conditions that need an operator's attention; empty if healthy
  */

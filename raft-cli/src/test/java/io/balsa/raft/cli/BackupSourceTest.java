@@ -46,10 +46,11 @@ class BackupSourceTest {
     void aLocalBackupComesFromTheUsableServerThatAppliedTheMost() {
         serve("stopped", "'live':false,'appliedIndex':9");
         serve("diverged", "'live':true,'appliedIndex':9,'problems':[{'kind':'DIVERGED'}]");
+        serve("contradicted", "'live':true,'appliedIndex':9,'problems':[{'kind':'CONTRADICTED'}]");
         serve("ready", "'live':true,'ready':true,'appliedIndex':5");
         serve("freshest", "'live':true,'appliedIndex':7");
 
-        assertThat(backup("--local")).contains("chose freshest");
+        assertThat(backup("--local")).contains("chose freshest", "only one side");
         assertThat(backup("--json")).contains("chose ready");
     }
 

@@ -91,6 +91,7 @@ class BalsaMainTest {
         cluster.stopAll();
         Result overStore = restore(file, 1);
         Result restore = restore(file, 5);
+        assertThat(restore.both()).contains("a new cluster of one voter", "restore on no other server");
         cluster.start(5, 5);
 
         assertThat(List.of(backup, restore)).allSatisfy(run -> {

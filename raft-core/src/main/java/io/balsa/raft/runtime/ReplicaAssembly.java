@@ -60,6 +60,7 @@ import io.balsa.raft.runtime.feature.history.GroupLog;
 import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
 import io.balsa.raft.runtime.feature.history.HistoryGate;
 import io.balsa.raft.runtime.feature.history.LevelTrials;
+import io.balsa.raft.runtime.feature.history.SplitMonitor;
 import io.balsa.raft.runtime.feature.quiescence.HostTurns;
 import io.balsa.raft.runtime.feature.quiescence.Quiescence;
 import io.balsa.raft.runtime.feature.removal.RemovalMonitor;
@@ -176,6 +177,7 @@ final class ReplicaAssembly {
     // These are set once, during the construction.
     private Optional<Rebuild> rebuild = Optional.empty(); // present if there is a database
     private Optional<ProposalQueue> unforwarded = Optional.empty();
+    private BooleanSupplier split = () -> false;
     /** Only a self-managed node reads join frames. */
     private BiConsumer<NodeId, ByteBuffer> joinFrames = (from, payload) -> {};
 
@@ -246,6 +248,7 @@ final class ReplicaAssembly {
     /** Lists the features in the order in which they are called. {@link MessageGate} explains the order of the message filters. */
     private Features plugInFeatures(SlowLeaderMonitor slowLeader, Consumer<Input> stepUnobserved) {
         Features features = new Features();
+        plugInSplitMonitor(features);
         features.duties().add(groupState);
         features.messageFilters().addAll(List.of(groupState, history, removal, MessageGate.knownSenders(core)));
         features.proposalFilters().addAll(List.of(groupState, pacer));
@@ -266,6 +269,14 @@ final class ReplicaAssembly {
         }
         features.messageFilters().add(history.bootstrap());
         return features;
+    }
+
+    private void plugInSplitMonitor(Features features) {
+        Optional<Peers> configured = placement.isShared() ? Optional.empty() : Optional.of(peers);
+        SplitMonitor monitor = new SplitMonitor(core, groupLog, history, parts, configured, seams.clock());
+        features.duties().add(monitor);
+        features.messageFilters().add(monitor);
+        split = monitor::isSplit;
     }
 
     private void plugInTime(Features features) {
@@ -469,6 +480,11 @@ final class ReplicaAssembly {
                     .ifPresent(problems::add);
         }
         return problems;
+    }
+
+    /** See {@link SplitMonitor#isSplit}. Called by any thread. */
+    boolean isSplit() {
+        return split.getAsBoolean();
     }
 
     /** How long the oldest command that is neither appended nor forwarded has waited. Called by any thread. */

@@ -264,7 +264,13 @@ public final class RunningNode implements Transport.Receiver {
     }
 
     HealthCheck healthCheck(RaftStatus now) {
-        return new HealthCheck(now, parts, replica.watchdog, replica.catchUp.goal(), replica.members.missingVoters());
+        return new HealthCheck(
+                now,
+                parts,
+                replica.watchdog,
+                replica.catchUp.goal(),
+                replica.members.missingVoters(),
+                replica.isSplit());
     }
 
     List<MemberStatus> members() {

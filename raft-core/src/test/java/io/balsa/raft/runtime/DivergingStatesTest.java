@@ -122,6 +122,7 @@ class DivergingStatesTest {
                                             "in quarantine",
                                             "index 11 on",
                                             "a restart repairs"));
+            assertThat(follower.node.health().problems().toString()).contains("directory first", "rolled back");
         }
 
         @Test

@@ -65,7 +65,8 @@ final class UnnamedVotersTest {
         startOriginal(1, FOLLOWED, "acknowledged");
         startOriginal(2, FOLLOWED, "acknowledged");
         assertNoCampaign();
-        assertThat(cluster.node(1).health().problems().toString()).contains("(node 2 and node 3) run this release");
+        assertThat(cluster.node(1).health().problems().toString())
+                .contains("that node 3, for which the election waits, runs this release");
 
         startOriginal(3, FOLLOWED);
         assertAllApplyTheAcknowledgedCommand();

@@ -9,6 +9,7 @@ import io.balsa.raft.cli.common.Output;
 import io.balsa.raft.cli.common.ProgressOption;
 import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cli.common.Survey;
+import io.balsa.raft.cli.host.Replica;
 import io.balsa.raft.cli.scan.AllGroupsOption;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
@@ -454,7 +455,7 @@ public final class AdminCommands {
                     + " each group at a different moment; repeat it to resume.")
     public static final class Backup extends Export {
 
-        private static final Set<String> PREVENT_EXPORT = Set.of("DIVERGED", "DISK_FULL", "DISK_STALLED");
+        private static final Set<String> LAST_CHOICE = Set.of("CONTRADICTED", "DIVERGED", "DISK_FULL", "DISK_STALLED");
 
         @Parameters(index = "0", paramLabel = "FILE", description = "The new file; with --all-groups, a directory.")
         private Path file = Path.of("");
@@ -470,8 +471,12 @@ public final class AdminCommands {
             }
             Survey survey = options.briefSurvey(AdminClient::health);
             survey.requireOneCluster();
+            if (survey.reports().stream()
+                    .anyMatch(health -> Replica.ofNode(options.group(), health).isContradicted())) {
+                warn("warning: a server is contradicted, and this backup holds only one side; run 'doctor'");
+            }
             Comparator<JsonNode> better = Comparator.comparing(JsonNode::isObject)
-                    .thenComparing(Backup::canExport)
+                    .thenComparing(Backup::isSound)
                     .thenComparing(health -> !Reports.isOutsider(health, survey))
                     .thenComparingLong(
                             health -> local ? health.path("appliedIndex").asLong(0) : 0)
@@ -482,12 +487,12 @@ public final class AdminCommands {
             return export(source.server(), file, () -> survey);
         }
 
-        private static boolean canExport(JsonNode health) {
+        private static boolean isSound(JsonNode health) {
             return health.path("live").asBoolean(false)
                     && health.path("problems")
                             .valueStream()
                             .noneMatch(problem ->
-                                    PREVENT_EXPORT.contains(problem.path("kind").asString("")));
+                                    LAST_CHOICE.contains(problem.path("kind").asString("")));
         }
     }
 }

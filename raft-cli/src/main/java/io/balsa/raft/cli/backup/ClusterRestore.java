@@ -186,10 +186,18 @@ public final class ClusterRestore {
                 + identity.node().value() + " as the only member"
                 + (complete ? "" : "; the backup was INCOMPLETE"));
         lines.add((complete ? "" : "for these groups, ") + origin.guarantee());
-        lines.add(
-                origin.ofHosts()
-                        ? "start this host and the others, those with empty directories; then run 'host spread'"
-                        : "start this server, then 'add' the others with empty directories");
+        lines.addAll(advice(origin.ofHosts()));
         output.print(json, lines);
+    }
+
+    /** What every restore tells the operator. */
+    public static List<String> advice(boolean hosted) {
+        return List.of(
+                "this makes a new " + (hosted ? "group" : "cluster")
+                        + " of one voter: restore on no other server, or each will accept writes of its own",
+                "if the old one still has a quorum, discard what was restored, and let this server join it empty",
+                hosted
+                        ? "otherwise start this host and the others, those without replicas of the restored groups; then run 'host spread'"
+                        : "otherwise stop the old servers, start this server, then 'add' the others with empty directories");
     }
 }

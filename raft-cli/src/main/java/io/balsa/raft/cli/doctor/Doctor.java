@@ -2,6 +2,7 @@ package io.balsa.raft.cli.doctor;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,7 +68,9 @@ public final class Doctor {
         /** Every server works, but they differ in their database engines or in the declared versions of their results. */
         VERSIONS_DIFFER(32),
         /** Every server works, and some run with the setting that skips a command. */
-        COMMAND_SKIPPED(33);
+        COMMAND_SKIPPED(33),
+        /** A leader has contradicted a server's committed entries, so an operator must choose a side. */
+        CONTRADICTED(34);
 
         private final int exitCode;
 
@@ -126,6 +129,8 @@ public final class Doctor {
             return new Diagnosis(Finding.NOBODY_ANSWERS, "no server answers: start them, or check the addresses");
         }
         return wrongCluster()
+                .or(groups::contradiction)
+                .or(() -> ownProblem("CONTRADICTED", Finding.CONTRADICTED, GroupFindings.RUNBOOK))
                 .or(() -> ownProblem(
                         "DUPLICATE_ID",
                         Finding.DUPLICATE_ID,
@@ -147,6 +152,7 @@ public final class Doctor {
                 .or(groups::missingReplica)
                 .or(this::wrongAddress)
                 .or(this::brokenLinks)
+                .or(groups::repair)
                 .or(this::behind)
                 .or(hosts.isEmpty() ? this::lag : () -> ownProblem("PEER_LAGS", Finding.LAGGING, "check that host"))
                 .or(() -> ownProblem("STALLED", Finding.UNHEALTHY, "see the log of that server"))
@@ -291,10 +297,12 @@ public final class Doctor {
 
     /** A firewall looks the same, but a link that has worked before rules a mistyped address out. */
     private Optional<Diagnosis> wrongAddress() {
-        for (ServerReport to : reports) {
-            List<ServerReport.BrokenLink> links = reports.stream()
-                    .flatMap(from -> Stream.ofNullable(from.broken().get(to.id())))
-                    .toList();
+        // A server with wrong credentials also fails to reach the others, so the server that most peers miss comes
+        // first.
+        for (ServerReport to : reports.stream()
+                .sorted(Comparator.comparingInt(report -> -brokenLinksTo(report).size()))
+                .toList()) {
+            List<ServerReport.BrokenLink> links = brokenLinksTo(to);
             boolean onlyOldLinks = links.stream().allMatch(ServerReport.BrokenLink::connected);
             if (!links.isEmpty()
                     && (to.leader().isEmpty() || onlyOldLinks)
@@ -303,11 +311,26 @@ public final class Doctor {
                         Finding.WRONG_ADDRESS,
                         "server " + to.id() + " runs, but has never been reached at "
                                 + links.get(0).address() + ": "
-                                + links.get(0).reason() + "; if it listens elsewhere, 'readdress' or 'remove' it,"
-                                + " and otherwise check its firewall and TLS settings");
+                                + explain(links));
             }
         }
         return Optional.empty();
+    }
+
+    private List<ServerReport.BrokenLink> brokenLinksTo(ServerReport to) {
+        return reports.stream()
+                .flatMap(from -> Stream.ofNullable(from.broken().get(to.id())))
+                .toList();
+    }
+
+    private static String explain(List<ServerReport.BrokenLink> links) {
+        return links.stream()
+                .map(ServerReport.BrokenLink::reason)
+                .filter(reason -> reason.contains("not trusted"))
+                .findFirst()
+                .map(reason -> reason + "; give it the same secret as its peers, or a certificate that they accept")
+                .orElse(links.get(0).reason() + "; if it listens elsewhere, 'readdress' or 'remove' it,"
+                        + " and otherwise check its firewall and TLS settings");
     }
 
     /** Between servers that run: from whom to whom. */
@@ -343,7 +366,8 @@ public final class Doctor {
         return ownProblem(
                 "DIVERGED",
                 Finding.DIVERGED,
-                "if a deployment changed the results of commands, start that server with a new resultsVersion, and with"
+                "after a rollback, " + GroupFindings.RUNBOOK
+                        + "; if a deployment changed the results of commands, start that server with a new resultsVersion, and with"
                         + " rebuildState if it has a database, then deploy that build to the others; otherwise see the log of that server");
     }
 

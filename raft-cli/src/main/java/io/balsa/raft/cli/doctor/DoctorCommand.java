@@ -61,7 +61,8 @@ import tools.jackson.databind.JsonNode;
             "30:every server works, but commands wait long or are refused; 0 with --wait",
             "31:the replicas' results have differed, and no majority agrees",
             "32:the servers differ in their SQLite or results versions; 0 with --wait",
-            "33:servers run with the setting that skips a command; 0 with --wait"
+            "33:servers run with the setting that skips a command; 0 with --wait",
+            "34:a leader has contradicted a server's committed entries"
         })
 public final class DoctorCommand extends Subcommand {
 

@@ -4,6 +4,9 @@ import io.balsa.raft.cli.doctor.Doctor.Diagnosis;
 import io.balsa.raft.cli.doctor.Doctor.Finding;
 import io.balsa.raft.cli.host.GroupView;
 import io.balsa.raft.cli.host.Replica;
+import io.balsa.raft.cluster.Member;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,12 +15,60 @@ import java.util.function.Function;
 /** The findings that need a comparison of a group's replicas. Each names the first group that it applies to. */
 record GroupFindings(Census census, Set<Long> answering, boolean hosted) {
 
+    static final String RUNBOOK = "see 'Contradicted node' in docs/operating/recovery.md";
+
     Optional<Diagnosis> first(Finding finding, Function<GroupView, Optional<String>> check) {
         List<String> found = census.groups().stream()
                 .flatMap(group -> check.apply(group).stream())
                 .toList();
         String more = found.size() > 1 ? " (" + found.size() + " groups are affected)" : "";
         return found.stream().findFirst().map(sentence -> new Diagnosis(finding, sentence + more));
+    }
+
+    Optional<Diagnosis> contradiction() {
+        return first(
+                Finding.CONTRADICTED,
+                group -> Optional.of(group.replicas().values().stream()
+                                .filter(Replica::isContradicted)
+                                .toList())
+                        .filter(contradicted -> !contradicted.isEmpty())
+                        .map(this::describeChoice));
+    }
+
+    private String describeChoice(List<Replica> contradicted) {
+        List<Long> ids = contradicted.stream().map(Replica::host).toList();
+        Replica best = Collections.max(contradicted, Comparator.comparingLong(Replica::commitIndex));
+        String group = hosted ? " --group " + best.group() : "";
+        String discard = hosted
+                ? "run 'group destroy " + best.group() + " --host ID --yes'"
+                : "stop the server and move its directory away";
+        return "a leader has contradicted the committed entries of servers " + ids
+                + (hosted ? " in group " + best.group() : "")
+                + ", because disks were rolled back or lost. Each side may have acknowledged writes that the other lacks, and a restart"
+                + " changes nothing. Stop the clients, and back up both sides: copy the directories of " + ids
+                + ", and run 'snapshot --export FILE --local" + group
+                + " --cluster URL' with one running server of each side. Then choose."
+                + " To keep the other side, for each of " + ids + " " + discard
+                + (hosted ? " and 'host rejoin ID'" : ", then start it as after a lost disk")
+                + ". To keep the side of server " + best.host() + ", for each other member " + discard
+                + "; then stop server " + best.host() + ", run 'force-membership --data DIR" + group + " --id "
+                + best.host()
+                + " --address " + best.member(best.host()).map(Member::address).orElse("URL") + " --yes', start it and "
+                + (hosted ? "run 'host spread --replicas N --add ID=ADDRESS,...'" : "let the others join") + "; "
+                + RUNBOOK;
+    }
+
+    Optional<Diagnosis> repair() {
+        return first(
+                Finding.LAGGING,
+                group -> group.replicas().values().stream()
+                        .filter(replica ->
+                                replica.cannotVote() && replica.leaderId().isPresent() && !group.isOutsider(replica))
+                        .findFirst()
+                        .map(replica -> "server " + replica.host() + " has lost entries"
+                                + (hosted ? " of group " + group.group() : "")
+                                + ", because its disk was rolled back, corrupted or replaced. The leader is repairing it, and it"
+                                + " cannot vote until it has caught up: wait for it, and do not stop another server"));
     }
 
     Optional<Diagnosis> split() {

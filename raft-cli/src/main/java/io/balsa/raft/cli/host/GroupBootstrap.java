@@ -142,6 +142,10 @@ public final class GroupBootstrap {
             throw new CommandFailure(
                     "refused (" + answer.field("reason") + "): " + answer.field("error") + addressDifferences(group));
         }
+        if (answer.field("reason").equals(ChangeRefusal.MEMBER_SILENT.name())) {
+            throw new CommandFailure("refused (" + answer.field("reason") + "): " + answer.field("error")
+                    + "; 'doctor' names the cause");
+        }
         return answer.requireSuccess().json();
     }
 

@@ -114,7 +114,8 @@ public record GroupView(Replica current, SortedMap<Long, Replica> replicas) {
         List<Replica> members = replicas.values().stream()
                 .filter(replica -> current.member(replica.host()).isPresent())
                 .filter(replica -> !replica.json().path("state").asString("").equals("stopped"))
-                .sorted(Comparator.comparingLong(replica -> -replica.appliedIndex()))
+                .sorted(Comparator.comparing(Replica::isContradicted)
+                        .thenComparingLong(replica -> -replica.appliedIndex()))
                 .toList();
         if (members.isEmpty()) {
             throw new GroupFailure("none of its members runs a replica"

@@ -162,6 +162,10 @@ public record Replica(JsonNode json) {
         return !leads() && hasProblem("CANNOT_VOTE");
     }
 
+    public boolean isContradicted() {
+        return hasProblem("CONTRADICTED");
+    }
+
     /** Whether the replica is empty and never starts the group by itself. */
     public boolean awaitsBootstrap() {
         return hasProblem("AWAITS_BOOTSTRAP");

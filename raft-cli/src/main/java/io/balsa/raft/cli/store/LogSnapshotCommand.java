@@ -25,7 +25,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -182,7 +184,7 @@ final class LogSnapshotCommand extends Subcommand {
 
         @Override
         public Integer call() throws CommandFailure {
-            print(seed());
+            print(seed(), List.of());
             return ExitCode.OK;
         }
     }
@@ -251,11 +253,13 @@ final class LogSnapshotCommand extends Subcommand {
                     Optional.ofNullable(cluster), NodeId.of(id), file, new NioDisk(data), progress.start(spec));
         }
 
-        final void print(ExportedSnapshot planted) {
-            output().print(
-                            json(planted.cluster(), planted.info()),
-                            "server " + id + " of cluster '" + planted.cluster() + "' starts from the "
-                                    + sentence(planted.info()));
+        final void print(ExportedSnapshot planted, List<String> advice) {
+            List<String> lines = new ArrayList<>(advice);
+            lines.add(
+                    0,
+                    "server " + id + " of cluster '" + planted.cluster() + "' starts from the "
+                            + sentence(planted.info()));
+            output().print(json(planted.cluster(), planted.info()), lines);
         }
     }
 }

@@ -71,6 +71,6 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
                             ? "finish it with force-membership --group"
                             : "empty " + data + " and repeat it"));
         }
-        print(backup);
+        print(backup, ClusterRestore.advice(group.id().isPresent()));
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cli.doctor.Doctor.Diagnosis;
 import io.balsa.raft.cli.doctor.Doctor.Finding;
+import io.balsa.raft.cli.host.GroupView;
+import io.balsa.raft.cli.host.Replica;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -144,5 +147,56 @@ class DiagnosisTest {
 
         assertThat(new Doctor(List.of(report), 0, NO_REPLICAS, Optional.empty()).diagnose())
                 .isEqualTo(new Diagnosis(Finding.UNHEALTHY, "server 1: NEW: a; b"));
+    }
+
+    @Test
+    void blamesTheServerWhoseSecretDiffers() {
+        Diagnosis diagnosis = new Doctor(
+                        List.of(distrusting(1, 3), distrusting(2, 3), distrusting(3, 1, 2)),
+                        0,
+                        NO_REPLICAS,
+                        Optional.empty())
+                .diagnose();
+
+        assertThat(diagnosis.sentence())
+                .startsWith("server 3 ")
+                .contains("the same secret")
+                .doesNotContain("remove");
+    }
+
+    private static ServerReport distrusting(long id, long... peers) {
+        Map<Long, ServerReport.BrokenLink> broken = new TreeMap<>();
+        for (long peer : peers) {
+            broken.put(
+                    peer,
+                    new ServerReport.BrokenLink(
+                            "the peer is not trusted: the shared secret does not match", "a:1", true, false));
+        }
+        return new ServerReport(
+                id, "balsa", false, OptionalLong.empty(), VOTERS, Map.of(), broken, Map.of(), Optional.empty());
+    }
+
+    @Test
+    void explainsAFollowerUnderRepair() {
+        assertThat(diagnoseFollower("CANNOT_VOTE", "BEHIND").sentence())
+                .contains("server 2", "rolled back", "is repairing it");
+    }
+
+    @Test
+    void offersAChoiceInsteadOfARestartAfterAContradiction() {
+        Diagnosis diagnosis = diagnoseFollower("STOPPED", "CONTRADICTED");
+
+        assertThat(diagnosis.finding()).isEqualTo(Finding.CONTRADICTED);
+        assertThat(diagnosis.sentence())
+                .containsSubsequence("back up both sides", "force-membership --data DIR --id 2 --address b:1 --yes");
+    }
+
+    private static Diagnosis diagnoseFollower(String kind, String otherKind) {
+        JsonNode health = json("""
+                {"id": 2, "cluster": "balsa", "leaderId": 1, "members": [{"id": 2, "address": "b:1", "voter": true}],
+                 "problems": [{"kind": "%s", "sentence": "a"}, {"kind": "%s", "sentence": "b"}]}""".formatted(kind, otherKind));
+        Census census =
+                new Census(GroupView.of(List.of(Replica.ofNode(0, health))).values(), Map.of());
+        return new Doctor(List.of(report(1, 1), ServerReport.of(health)), 0, census, Optional.empty()).diagnose();
     }
 }

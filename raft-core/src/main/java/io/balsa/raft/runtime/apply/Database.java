@@ -180,7 +180,8 @@ public final class Database {
             log.info("the database resumes after {}", last);
         }
         if (savedAsQuarantined && phase != Phase.REBUILD) {
-            log.error("the database has diverged; restart the node once with rebuildState()");
+            log.error(
+                    "the database has diverged; copy it and the node's directory, then restart the node once with rebuildState()");
         } else if (savedAsQuarantined && snapshot.isPresent()) {
             log.warn("the local snapshot may contain the divergence; if it recurs, wipe the storage and the database");
         }

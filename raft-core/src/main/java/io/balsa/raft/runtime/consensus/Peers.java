@@ -37,6 +37,7 @@ public final class Peers {
     private Optional<Member> own; // this server's entry in the latest membership that contained this server
     private Optional<Member> configured = Optional.empty(); // a self-managed server knows its own address
     private boolean greeting;
+    private boolean probing;
     private Optional<String> advertised = Optional.empty();
     private Optional<NodeId> leader = Optional.empty();
     private List<NodeId> followers = List.of();
@@ -127,6 +128,14 @@ public final class Peers {
         }
     }
 
+    /** Sets whether this node probes the seeds that are not members, and must therefore connect to them. */
+    public void setProbing(boolean on) {
+        if (probing != on) {
+            probing = on;
+            announce();
+        }
+    }
+
     private void advertise() {
         Optional<String> address = configured.or(() -> own).map(overrides).map(Member::address);
         if (!address.equals(advertised)) {
@@ -141,7 +150,7 @@ public final class Peers {
     public void announce() {
         advertise();
         NavigableMap<NodeId, Member> named = new TreeMap<>();
-        if (greeting || !membership.contains(self)) {
+        if (greeting || probing || !membership.contains(self)) {
             named.putAll(given.members());
         }
         leader.map(known::get).ifPresent(member -> named.put(member.id(), member));

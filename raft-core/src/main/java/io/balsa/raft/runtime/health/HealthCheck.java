@@ -28,11 +28,19 @@ public final class HealthCheck {
     private final NodeParts parts;
     private final Watchdog watchdog;
     private final long catchUpGoal;
+    private final boolean split;
     private final List<NodeId> missingVoters;
     private final List<Problem> problems = new ArrayList<>();
 
+    /** @param split whether this node is a restored or forced sole voter beside another history's leader */
     public HealthCheck(
-            RaftStatus status, NodeParts parts, Watchdog watchdog, long catchUpGoal, List<NodeId> missingVoters) {
+            RaftStatus status,
+            NodeParts parts,
+            Watchdog watchdog,
+            long catchUpGoal,
+            List<NodeId> missingVoters,
+            boolean split) {
+        this.split = split;
         this.missingVoters = missingVoters;
         this.catchUpGoal = catchUpGoal;
         this.status = status;
@@ -79,7 +87,7 @@ public final class HealthCheck {
         boolean diverged = divergences.stream()
                 .anyMatch(divergence ->
                         divergence.server().equals(status.identity().node()));
-        boolean ready = isMember && status.leader().isPresent() && current && !diverged && hasItsData();
+        boolean ready = isMember && status.leader().isPresent() && current && !diverged && !split && hasItsData();
         return new RaftHealth(
                 true, ready && hasQuorum(members) && watchdog.canServe() && hostStall.isEmpty(), problems);
     }

@@ -117,8 +117,8 @@ class LostDisksTest {
             client.group(0).propose(new byte[] {'a'}).join();
         }
         cluster.host(1).group(0).readIndex().join();
-        cluster.stop(1, 2, 3);
-        cluster.start(1);
+        cluster.stop(2, 3);
+        cluster.restartWithoutCommitRecords(1);
         await().atMost(cluster.patience)
                 .until(() -> cluster.host(1).group(0).status().appliedIndex() > 0);
 
@@ -147,8 +147,8 @@ class LostDisksTest {
 
     @Test
     void aSurvivorWithoutASnapshotSaysThatItsLogHasData(@TempDir Path directory) {
-        cluster.stop(1, 2, 3);
-        cluster.start(1);
+        cluster.stop(2, 3);
+        cluster.restartWithoutCommitRecords(1);
 
         String refusal = cluster.balsa(1, "backup --local --group 0 " + directory.resolve("none"));
 

@@ -10,11 +10,14 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.remote.RaftClient;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.MemoryHostStorage;
+import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.storage.file.SharedFileStorage;
 import java.net.URI;
@@ -102,6 +105,22 @@ final class ShardCluster implements AutoCloseable {
         stop(ids);
         Arrays.stream(ids).forEach(stores::remove);
         start(ids);
+    }
+
+    /** Restarts an in-memory host as if it had crashed before it recorded any commit. */
+    void restartWithoutCommitRecords(int id) {
+        Map<Integer, NodeIdentity> identities = new HashMap<>();
+        host(id).groups()
+                .forEach(group -> identities.put(group, host(id).group(group).identity()));
+        stop(id);
+        HostStorage store = stores.get(id);
+        identities.forEach((group, identity) -> {
+            try (Storage storage = store.group(group)) {
+                storage.open(identity, store.initialMembership(group).orElseThrow());
+                storage.writeCommitRecord(CommitRecord.NONE);
+            }
+        });
+        start(id);
     }
 
     RaftHost host(int id) {

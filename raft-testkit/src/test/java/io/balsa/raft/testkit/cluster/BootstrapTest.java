@@ -206,7 +206,7 @@ final class BootstrapTest {
         cluster.advance(10 * SECOND);
 
         assertThat(node(3).status().leader()).isEmpty();
-        assertThat(says(3, Kind.CANNOT_VOTE, "node 1 and node 2")).isTrue();
+        assertThat(says(3, Kind.CANNOT_VOTE, "that node 1, for")).isTrue();
     }
 
     @ParameterizedTest

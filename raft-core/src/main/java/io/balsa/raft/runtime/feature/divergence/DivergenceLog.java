@@ -18,9 +18,11 @@ public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, 
 
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
-    /** The likeliest harmless cause of a quarantine, and the way back. */
+    /** The causes of a quarantine, and the way back. Every remedy may destroy data, so the copy comes first. */
     private static final String ADVICE =
-            "If a new build changed the results, give it a new resultsVersion, or roll it back while only a minority runs it."
+            "Copy that node's directory first: if other nodes' disks were rolled back, it may hold the last copy of acknowledged writes,"
+                    + " which a restart or a leader's snapshot can replace."
+                    + " If a new build changed the results, give it a new resultsVersion, or roll it back while only a minority runs it."
                     + " Start a node that has a database once with rebuildState(); wipe any other node if the quarantine returns";
 
     /** Logs, on the leader, that a server has diverged. */
@@ -38,13 +40,13 @@ public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, 
         long snapshot = snapshots.newestIndex();
         LOG.error(
                 "node={} cluster={} in quarantine: {}; this server votes and replicates, but applies nothing, serves no reads"
-                        + " and takes no snapshots. Its newest snapshot ends at index {}, {}. {}",
+                        + " and takes no snapshots. {}. Its newest snapshot ends at index {}, {}",
                 identity.node().value(),
                 identity.cluster(),
                 divergence,
+                ADVICE,
                 snapshot,
-                remedy(snapshot, divergence),
-                ADVICE);
+                remedy(snapshot, divergence));
     }
 
     private String remedy(long snapshot, Divergence divergence) {
@@ -83,7 +85,8 @@ public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, 
                 RaftHealth.Kind.REPLICAS_DIFFER,
                 "replicas returned different results " + from(difference)
                         + ", and no majority agreed. Either the state machine is not deterministic,"
-                        + " or a build changed its results without a new resultsVersion. Compare the states with 'balsa verify',"
+                        + " or a build changed its results without a new resultsVersion, or disks were rolled back."
+                        + " Copy the directories first. Compare the states with 'balsa verify',"
                         + " then restore the cluster from the right replica, or accept the difference ('balsa accept-divergence', from library level "
                         + LibraryFeature.HASH_RESTARTS.level() + ")");
     }

@@ -28,6 +28,7 @@ final class BootstrapHealth {
 
     private final RaftCore core;
     private final BootstrapGuard guard;
+    private final SeatProbes seat;
     private final BootstrapWindow window;
     private final NodeLog log;
     private final long storeId;
@@ -37,11 +38,18 @@ final class BootstrapHealth {
     private boolean logged;
     private volatile @Nullable Problem problem;
 
-    BootstrapHealth(RaftCore core, BootstrapGuard guard, GroupLog groupLog, NodeIdentity self, long timeoutNanos) {
+    BootstrapHealth(
+            RaftCore core,
+            BootstrapGuard guard,
+            SeatProbes seat,
+            GroupLog groupLog,
+            NodeIdentity self,
+            long timeoutNanos) {
         storeId = self.storeId();
         log = NodeLog.of(self);
         this.core = core;
         this.guard = guard;
+        this.seat = seat;
         quietNanos = QUIET_TIMEOUTS * timeoutNanos;
         window = new BootstrapWindow(core, groupLog, log, quietNanos);
     }
@@ -84,7 +92,7 @@ final class BootstrapHealth {
             return new Problem(
                     Kind.CANNOT_VOTE,
                     "this server's log does not name its store, and may be only the start of the group's log, so it waits"
-                            + " for a leader; make sure that the other voters" + otherVoters() + " run"
+                            + " for a leader; make sure that " + votersToRun()
                             + (core.initialStores().isEmpty() ? " this release" : "") + ", or " + QUORUM_LOSS);
         }
         return emptySeats.isEmpty()
@@ -111,12 +119,21 @@ final class BootstrapHealth {
             return new Problem(
                     Kind.CANNOT_VOTE,
                     "this server is empty, but " + guard.evidence().describe()
-                            + ", so it does not bootstrap again; start the other voters, or " + QUORUM_LOSS);
+                            + ", so it does not bootstrap again; start the other voters" + otherVoters() + ", or "
+                            + QUORUM_LOSS);
         }
         return new Problem(
                 Kind.AWAITS_BOOTSTRAP,
                 "this server is empty, and waits for a leader; if the cluster is new, start all initial members and"
                         + " bootstrap it once. If it ever had data, start the nodes that hold that data instead");
+    }
+
+    private String votersToRun() {
+        List<NodeId> blockers = seat.blockers();
+        return blockers.isEmpty()
+                ? "the other voters" + otherVoters() + " run"
+                : NodeLog.named(blockers) + ", for which the election waits, "
+                        + (blockers.size() == 1 ? "runs" : "run");
     }
 
     private String otherVoters() {

@@ -156,8 +156,8 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         this.supported = supported;
         timeoutNanos = parts.config().electionTimeout().toNanos();
         bootstrap = new BootstrapGuard(core, setup, rules, clock, timeoutNanos);
-        bootstrapHealth =
-                new BootstrapHealth(core, bootstrap, log, setup.firstEntries().self(), timeoutNanos);
+        bootstrapHealth = new BootstrapHealth(
+                core, bootstrap, seat, log, setup.firstEntries().self(), timeoutNanos);
         nextRoundNanos = clock.nanoTime();
         bootstrapHealth.update(nextRoundNanos);
         view = currentView();
@@ -396,7 +396,9 @@ public final class HistoryGate implements MessageFilter, InputObserver {
      * confirm the sender's seat. A node under repair adds neither, because it has forgotten entries.
      */
     private void answer(LevelProbe probe) {
-        Message reply = new LevelReply(core.self(), probe.from(), probe.nonce());
+        boolean reportsLeader = probe.nonce() == LevelProbe.ASKS_FOR_LEADER && hasLiveLeader();
+        Message reply =
+                new LevelReply(core.self(), probe.from(), reportsLeader ? LevelReply.HAS_LEADER : probe.nonce());
         Stamp stamp = stamp(probe.from());
         if (probe.nonce() != LevelProbe.NO_SURVEY && !core.isUnderRepair()) {
             if (core.lastIndex() == 0 && core.membership().contains(core.self())) {
@@ -406,6 +408,15 @@ public final class HistoryGate implements MessageFilter, InputObserver {
             }
         }
         send(probe.from(), MessageCodec.encode(stamp.encode().array(), reply));
+    }
+
+    /** Without {@code checkQuorum}, a leader keeps its role after it has lost its majority. */
+    private boolean hasLiveLeader() {
+        long silent = core.followers().stream()
+                .filter(peer -> core.membership().voters().contains(peer.id()) && peer.silentNanos() >= timeoutNanos)
+                .count();
+        return core.leader().isPresent()
+                && 2 * silent < core.membership().voters().size();
     }
 
     /**

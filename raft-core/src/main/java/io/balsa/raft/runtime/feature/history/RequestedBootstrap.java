@@ -97,7 +97,8 @@ public final class RequestedBootstrap {
         if (!survey.isComplete() && !everCampaigned && core.lastIndex() == 0) {
             return refused(
                     ChangeRefusal.MEMBER_SILENT,
-                    NodeLog.named(survey.silent()) + " did not reply; start all initial members");
+                    NodeLog.named(survey.silent())
+                            + " did not reply; start all initial members, and check their addresses and credentials");
         }
         List<NodeId> begun = withFirstEntry(survey);
         if (!everCampaigned && !begun.isEmpty()) {

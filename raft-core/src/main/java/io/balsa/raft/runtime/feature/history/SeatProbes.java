@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.feature.history;
 
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.LevelProbe;
@@ -8,6 +9,7 @@ import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.storage.LogPosition;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -22,6 +24,7 @@ final class SeatProbes {
     private final Evidence evidence;
     private final long nonce;
     private final boolean listsItself;
+    private final Map<NodeId, LogPosition> logEnds = new SmallMap<>(); // of the members that have confirmed the seat
 
     SeatProbes(RaftCore core, GroupLog log, Evidence evidence, long storeId, Set<NodeId> initialVoters) {
         listsItself = initialVoters.contains(core.self());
@@ -43,6 +46,18 @@ final class SeatProbes {
         return core.membership().members().keySet().stream()
                 .filter(id -> !id.equals(core.self()) && mayConfirm(id))
                 .toList();
+    }
+
+    /** The members that hold up the election: those that have not confirmed the seat, or else those that must lead instead. */
+    List<NodeId> blockers() {
+        List<NodeId> silent =
+                recipients().stream().filter(id -> !logEnds.containsKey(id)).toList();
+        LogPosition last = new LogPosition(core.lastIndex(), core.termAt(core.lastIndex()));
+        return silent.isEmpty()
+                ? recipients().stream()
+                        .filter(id -> !last.isAtLeastAsUpToDateAs(logEnds.getOrDefault(id, last)))
+                        .toList()
+                : silent;
     }
 
     private boolean mayConfirm(NodeId member) {
@@ -83,10 +98,14 @@ final class SeatProbes {
         boolean confirms = peer.initialMembers() != 0 || !peer.voterLast().equals(LogPosition.ZERO);
         boolean isOtherFork = !peer.history().forks().isEmpty()
                 && peer.history().id() != log.latest().history().id();
-        return reply.nonce() == nonce && confirms && !isOtherFork
-                ? Optional.of(
-                        new Input.SeatConfirmed(reply.from(), peer.storeId(), peer.voterLast(), eitherIsOriginal(peer)))
-                : Optional.empty();
+        if (reply.nonce() != nonce || !confirms || isOtherFork) {
+            return Optional.empty();
+        }
+        if (mayConfirm(reply.from())) {
+            logEnds.put(reply.from(), peer.voterLast());
+        }
+        return Optional.of(
+                new Input.SeatConfirmed(reply.from(), peer.storeId(), peer.voterLast(), eitherIsOriginal(peer)));
     }
 
     /**

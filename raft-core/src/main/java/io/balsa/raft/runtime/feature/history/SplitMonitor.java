@@ -1,0 +1,153 @@
+package io.balsa.raft.runtime.feature.history;
+
+import io.balsa.raft.RaftHealth.Kind;
+import io.balsa.raft.RaftHealth.Problem;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.compact.SmallMap;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.LevelProbe;
+import io.balsa.raft.message.LevelReply;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.Peers;
+import io.balsa.raft.runtime.consensus.Stamp;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Looks for other histories around a restored or forced sole voter, which needs no peer to lead (ADR 134). It affects only the
+ * node's health. Runs on the consensus thread; any thread may call {@link #problems} and {@link #isSplit}.
+ */
+public final class SplitMonitor implements Duty, MessageFilter {
+
+    /** A peer is probed once per election timeout, and forgotten after this many without news. */
+    private static final int REPORTED_TIMEOUTS = 5;
+
+    private record ForeignPeer(Problem problem, boolean hasLeader, long nanos) {}
+
+    private final RaftCore core;
+    private final GroupLog log;
+    private final HistoryGate gate;
+    private final NodeParts parts;
+    private final Optional<Peers> peers;
+    private final Clock clock;
+    private final long timeoutNanos;
+    private final Map<NodeId, ForeignPeer> foreign = new SmallMap<>();
+    private long nextProbeNanos;
+
+    /** @param peers empty on a host, which has no configured peers to probe */
+    public SplitMonitor(
+            RaftCore core, GroupLog log, HistoryGate gate, NodeParts parts, Optional<Peers> peers, Clock clock) {
+        this.core = core;
+        this.log = log;
+        this.gate = gate;
+        this.parts = parts;
+        this.peers = peers;
+        this.clock = clock;
+        timeoutNanos = parts.config().electionTimeout().toNanos();
+        nextProbeNanos = clock.nanoTime();
+    }
+
+    private boolean isActive() {
+        return !log.latest().history().forks().isEmpty()
+                && core.role() == RaftRole.LEADER
+                && core.membership().voters().size() == 1;
+    }
+
+    @Override
+    public void poll(Cycle cycle) {
+        if (peers.isEmpty()) {
+            return;
+        }
+        peers.get().setProbing(isActive());
+        if (isActive() && cycle.nowNanos() - nextProbeNanos >= 0) {
+            nextProbeNanos = cycle.nowNanos() + timeoutNanos;
+            parts.initialMembership().members().keySet().stream()
+                    .filter(id -> !core.membership().contains(id))
+                    .forEach(id -> gate.probe(id, LevelProbe.ASKS_FOR_LEADER));
+        }
+    }
+
+    @Override
+    public boolean admits(Message message, Stamp peer, Cycle cycle) {
+        if (message instanceof LevelReply reply
+                && (reply.nonce() == LevelProbe.ASKS_FOR_LEADER || reply.nonce() == LevelReply.HAS_LEADER)) {
+            // A new member replays the parent history under this leader.
+            if (!core.membership().contains(reply.from())) {
+                observe(reply.from(), peer, reply.nonce() == LevelReply.HAS_LEADER);
+            }
+            return false;
+        }
+        // Without checkQuorum, a stale survivor sends heartbeats for ever.
+        if (HistoryRules.isFromLeader(message) && parts.config().checkQuorum()) {
+            observe(message.from(), peer, /* hasLeader= */ true);
+        }
+        return true;
+    }
+
+    private void observe(NodeId id, Stamp peer, boolean hasLeader) {
+        if (!isActive()
+                || !peer.established()
+                || peer.history().id() == log.latest().history().id()) {
+            return;
+        }
+        foreign.entrySet().removeIf(known -> !isRecent(known.getValue()));
+        ForeignPeer before = foreign.get(id);
+        // An older release's reply never mentions a leader, so it must not cancel that leader's heartbeats.
+        if (before == null ? foreign.size() >= Membership.MAX_MEMBERS : before.hasLeader && !hasLeader) {
+            return;
+        }
+        String sentence = "this server was restored or forced into a cluster of one voter, with history "
+                + log.latest().history()
+                + ", but node " + id.value() + " has history " + peer.history()
+                + (hasLeader
+                        ? " and a leader: there are two clusters, so this server is not ready. Back up both, keep one, and let the other's servers join it empty"
+                        : " and reports no leader. Stop that node, move its data away and let it join empty");
+        if (before == null || before.hasLeader != hasLeader) {
+            parts.log().warn("term={} {}", core.currentTerm(), sentence);
+        }
+        foreign.put(id, new ForeignPeer(new Problem(Kind.FOREIGN_HISTORY, sentence), hasLeader, clock.nanoTime()));
+    }
+
+    private boolean isRecent(ForeignPeer peer) {
+        return clock.nanoTime() - peer.nanos < REPORTED_TIMEOUTS * timeoutNanos;
+    }
+
+    private Stream<ForeignPeer> recent() {
+        return foreign.values().stream().filter(this::isRecent);
+    }
+
+    /** Whether a peer has a live leader of another history. */
+    public boolean isSplit() {
+        return recent().anyMatch(ForeignPeer::hasLeader);
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return recent().map(ForeignPeer::problem).toList();
+    }
+
+    @Override
+    public boolean isSteady() {
+        return true;
+    }
+
+    @Override
+    public boolean hasWork() {
+        return false;
+    }
+
+    /** Sets no deadline, because a leader runs a full cycle for each heartbeat. */
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
+        return deadlineNanos;
+    }
+}
