@@ -185,12 +185,12 @@ final class RaftLog {
      * Whether {@code id} is known to be, or to have been, a member. After a restart, members from before the snapshot
      * are unknown, except for the initial ones.
      */
-    List<Membership> retainedMemberships() {
-        return memberships.retained();
-    }
-
     boolean wasMember(NodeId id) {
         return memberships.wasMember(id);
+    }
+
+    List<Membership> retainedMemberships() {
+        return memberships.retained();
     }
 
     /**

@@ -14,6 +14,7 @@ import io.balsa.raft.RecordSink;
 import io.balsa.raft.StateContents;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.MemoryStorage;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -68,6 +69,9 @@ final class CaptureContentsTest {
         start(new Machine());
         commit("a", "b", "c");
         node.close();
+        storage.open(node.identity(), SteppedNode.voters(1, 2, 3));
+        storage.writeCommitRecord(CommitRecord.NONE); // or the node would replay before the capture is requested
+        storage.close();
         start(durable ? new Durable() : new Machine());
         calls.clear();
         CompletableFuture<StateContents> view = node.captureContents(2);

@@ -199,7 +199,7 @@ final class DurableNodeTest {
         start();
 
         assertThat(database.calls).startsWith("open", "restore", "commit");
-        assertThat(read()).isCompletedWithValue(11L);
+        assertThat(read()).isCompletedWithValue(111L);
     }
 
     @Test

@@ -142,8 +142,8 @@ class HashRestartsTest {
         traffic(2);
         long last = lastIndex();
 
+        cluster.beforeStart = tally -> tally.errAt(index -> index == last);
         follower(0).deploy(build(0));
-        follower(0).tally.errAt(index -> index == last);
         cluster.advance(LONG);
 
         assertQuarantined(follower(0), last);

@@ -282,8 +282,8 @@ class SnapshotsTest {
         commit(2);
         restart();
         assertThat(node.trace).contains("open snapshot 4/1", "close snapshot 4/1");
-        assertThat(node.status().appliedIndex()).isEqualTo(4);
-        assertThat(node.recorder.applied).containsExactly("1:c1", "2:c2", "3:c3", "4:c4");
+        assertThat(node.status().appliedIndex()).isEqualTo(6);
+        assertThat(node.recorder.applied).containsExactly("1:c1", "2:c2", "3:c3", "4:c4", "5:c5", "6:c6");
 
         node.receive(append(2, THREE, at(6, 1), 6));
 

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -111,6 +112,9 @@ final class TallyCluster implements AutoCloseable {
     /** The messages that were not lost. */
     final List<Message> sent = new ArrayList<>();
 
+    /** Sees each new state machine before its node replays the log. */
+    Consumer<Tally> beforeStart = tally -> {};
+
     private final String name = "stepped-" + CLUSTERS.incrementAndGet();
     private final Map<NodeId, Tally> tallies = new HashMap<>();
     private final Map<NodeId, RaftConfig> deployed = new HashMap<>();
@@ -129,6 +133,7 @@ final class TallyCluster implements AutoCloseable {
             Tally tally = new Tally();
             RaftConfig own = deployed.getOrDefault(parts.self(), config);
             tally.extraBytes = own.resultsVersion();
+            beforeStart.accept(tally);
             tallies.put(parts.self(), tally);
             return new NodeParts(
                     name,
