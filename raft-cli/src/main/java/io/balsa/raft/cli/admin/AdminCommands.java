@@ -409,8 +409,9 @@ public final class AdminCommands {
         /** The reports precede the export, so that later writes do not count. A survivor may still name a dead leader. */
         private void warnOfMissingWrites(JsonNode status, Survey survey, SnapshotInfo info) {
             Reports.caveat(status, survey).ifPresent(caveat -> warn("warning: " + caveat));
+            boolean hasTwoSides = hasContradiction(survey); // the other logs then say nothing about this one
             long lastIndex = survey.reports().stream()
-                    .filter(report -> !Reports.isOutsider(report, survey))
+                    .filter(report -> !hasTwoSides && !Reports.isOutsider(report, survey))
                     .filter(report -> ClusterIdentity.in(report)
                             .differenceFrom(ClusterIdentity.in(status))
                             .isEmpty())
@@ -419,6 +420,11 @@ public final class AdminCommands {
             if (lastIndex > info.index()) {
                 warn(ClusterBackup.leftOut(lastIndex, info.index()));
             }
+        }
+
+        final boolean hasContradiction(Survey survey) {
+            return survey.reports().stream()
+                    .anyMatch(health -> Replica.ofNode(options.group(), health).isContradicted());
         }
 
         static String describe(long index, long bytes) {
@@ -471,8 +477,7 @@ public final class AdminCommands {
             }
             Survey survey = options.briefSurvey(AdminClient::health);
             survey.requireOneCluster();
-            if (survey.reports().stream()
-                    .anyMatch(health -> Replica.ofNode(options.group(), health).isContradicted())) {
+            if (hasContradiction(survey)) {
                 warn("warning: a server is contradicted, and this backup holds only one side; run 'doctor'");
             }
             Comparator<JsonNode> better = Comparator.comparing(JsonNode::isObject)

@@ -210,7 +210,7 @@ public final class ClusterBackup {
         }
     }
 
-    /** A server without a leader does not know what is committed. After a restart, that is everything beyond its snapshot. */
+    /** A server without a leader does not know whether its last entries are committed. */
     public static String leftOut(long lastIndex, long exportedIndex) {
         return "warning: the backup " + lacks(lastIndex, exportedIndex) + "; " + REMEDY;
     }

@@ -78,7 +78,7 @@ public final class CommitRecorder {
         try {
             save();
         } catch (StorageException e) {
-            log.warn("could not record its committed entries: {}", e.getMessage());
+            log.warn("could not record its committed entries: {}", e.toString());
         } finally {
             closed = true;
         }
