@@ -401,7 +401,11 @@ public final class DiskRollbacks {
                 group -> leader(group)
                         .map(leader -> node(leader, group).status())
                         .filter(leader -> running(group).stream().allMatch(node -> hasCaughtUp(node, leader)))
-                        .isPresent()); await("D11", "the end of each repair to be stored", group -> ALL.stream().allMatch(id -> repairs(id) == 0));
+                        .isPresent());
+        await(
+                "D11",
+                "the end of each repair to be stored",
+                group -> ALL.stream().allMatch(id -> repairs(id) == 0));
     }
 
     private static boolean hasCaughtUp(RaftNode node, RaftStatus leader) {

@@ -69,12 +69,38 @@ class TraceValidationTest {
 
     @Test
     @Tag("soak")
+    void onlyAServerThatLostAcknowledgedEntriesMayBeginARepair(@TempDir Path directory) throws Exception {
+        String run = """
+                << \\* seed 1, servers 3, voters 3, terms 2
+                <<"Campaign", 1>>,
+                <<"Sync", 1>>,
+                <<"AdoptTerm", 2, 1>>,
+                <<"Vote", 2, <<1, <<0, 0>>>>>>,
+                <<"Sync", 2>>,
+                <<"Sync", 2>>,
+                <<"Bootstrap", 1, [voters |-> {<<1, 1>>, <<2, 1>>, <<3, 1>>}, old |-> {}]>>,
+                <<"Accept", 2, 0, 1, <<1, 1>>>>,
+                <<"Sync", 2>>,
+                <<"Wipe", 2, <<0, 0, <<0, 0>>, 0, <<0, 0>>>>>>,
+                <<"AdoptTerm", 2, 1>>,
+                <<"BeginRepair", 2>>,
+                <<"AdoptTerm", 3, 1>>,
+                <<"BeginRepair", 3>> >>""";
+
+        List<Optional<String>> rejections = TraceValidation.check(List.of(run), directory);
+
+        assertThat(rejections).containsExactly(Optional.of("seed 1, step 14: <<\"BeginRepair\", 3>> >>"));
+    }
+
+    @Test
+    @Tag("soak")
     void manyRunsAreAccepted() throws Exception {
         int seeds = Integer.getInteger("traces.seeds", MANY);
         List<String> kinds = Pattern.compile("name = \"(\\w+)\"")
                 .matcher(Files.readString(Tlc.SPEC.resolve("Trace.tla")))
                 .results()
                 .map(kind -> kind.group(1))
+                .filter(kind -> !kind.equals("BeginRepair")) // too rare without rollbacks, so it has its own test
                 .toList();
 
         Map<String, Integer> counts = validate(Long.getLong("traces.from", 1000), seeds);
