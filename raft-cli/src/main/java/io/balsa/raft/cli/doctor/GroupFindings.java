@@ -50,6 +50,7 @@ record GroupFindings(Census census, Set<Long> answering, boolean hosted) {
                 + " --cluster URL' with one running server of each side. Then choose."
                 + " To keep the other side, for each of " + ids + " " + discard
                 + (hosted ? " and 'host rejoin ID'" : ", then start it as after a lost disk")
+                + "; if that side has no quorum by itself, force one of its servers instead, as follows"
                 + ". To keep the side of server " + best.host() + ", for each other member " + discard
                 + "; then stop server " + best.host() + ", run 'force-membership --data DIR" + group + " --id "
                 + best.host()

@@ -188,7 +188,10 @@ class DiagnosisTest {
 
         assertThat(diagnosis.finding()).isEqualTo(Finding.CONTRADICTED);
         assertThat(diagnosis.sentence())
-                .containsSubsequence("back up both sides", "force-membership --data DIR --id 2 --address b:1 --yes");
+                .containsSubsequence(
+                        "back up both sides",
+                        "no quorum by itself",
+                        "force-membership --data DIR --id 2 --address b:1 --yes");
     }
 
     private static Diagnosis diagnoseFollower(String kind, String otherKind) {

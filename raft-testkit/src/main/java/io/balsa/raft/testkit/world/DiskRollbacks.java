@@ -156,7 +156,7 @@ public final class DiskRollbacks {
     }
 
     private void rollBackBesideMajority(int victim, Runnable image) {
-        servers.advance(draws.nextInt(2) * 2 * SECOND); // lets a host's groups quiesce
+        servers.advance(draws.nextInt(2) * 2L * SECOND); // lets a host's groups quiesce
         stop(victim);
         if (draws.chance(0.3)) {
             work();
@@ -293,7 +293,7 @@ public final class DiskRollbacks {
             if (peers > 0) {
                 servers.start(others(survivor).get(peers - 1));
             }
-            servers.advance(peers * 2 * SECOND);
+            servers.advance(peers * 2L * SECOND);
             require("H5", kept.equals(contentsOf(survivor)), "server " + survivor + " no longer has " + kept);
             for (int group : groups) {
                 RaftNode node = node(survivor, group);
