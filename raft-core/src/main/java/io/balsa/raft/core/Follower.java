@@ -209,8 +209,8 @@ final class Follower extends Role {
 
     /** Begins a repair if the log lacks the leader's entry at an index that this server has acknowledged (ADR 133). */
     private void onMissing(long index) {
-        if (index <= acknowledgedIndex && !log.isUnderRepair()) {
-            log.beginRepair(core.currentTerm());
+        if (index <= acknowledgedIndex) {
+            log.beginRepair(new LogPosition(acknowledgedIndex, core.currentTerm()));
         }
     }
 

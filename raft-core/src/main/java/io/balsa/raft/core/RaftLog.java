@@ -90,10 +90,12 @@ final class RaftLog {
         return repairTarget.index() == Long.MAX_VALUE;
     }
 
-    /** Begins a repair of unknown extent. Any entry up to this term may be missing. */
-    void beginRepair(long term) {
-        repairTarget = new LogPosition(Long.MAX_VALUE, term);
-        unwrittenRepair = Optional.of(repairTarget);
+    /** Begins a repair of unknown extent in the position's term, unless a repair already goes as far as the position. */
+    void beginRepair(LogPosition lost) {
+        if (isLossUnbounded() ? lost.term() > repairTarget.term() : lost.index() > repairTarget.index()) {
+            repairTarget = new LogPosition(Long.MAX_VALUE, lost.term());
+            unwrittenRepair = Optional.of(repairTarget);
+        }
     }
 
     /** Ends a repair of unknown extent: see {@link RepairBound}. */

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesRejected;
+import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.LogPosition;
 import java.util.List;
@@ -79,6 +80,19 @@ class CommitRecordTest {
 
         assertThatThrownBy(() -> server.receive(append(4, at(9, 2), 9)))
                 .hasMessage("entry 2/3 is committed, and a leader has 9/2");
+    }
+
+    @Test
+    void anImageFromAnEarlierRepairIsRepairedUpToTheLaterAcknowledgements() {
+        TestServer server = Setup.cluster(3).log(1, 1).server(2);
+        server.restartCorrupted(2, 1);
+        server.receive(new Heartbeat(2, ONE, TWO, 9, 1));
+        server.receive(append(2, at(1, 1), 9, run(2, 1, "a"), run(3, 2, "b")));
+        server.sync();
+
+        server.restartWithSeed(2);
+
+        assertThat(server.core().isUnderRepair()).isTrue();
     }
 
     @Test
