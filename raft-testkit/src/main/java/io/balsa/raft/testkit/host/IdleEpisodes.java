@@ -8,6 +8,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Trait;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -37,10 +38,16 @@ final class IdleEpisodes {
             }
         }
         for (SimulatedGroup group : cluster.groups) {
-            RaftNode leader = group.awaitLeader(group.hosts).node;
+            SimulatedReplica replica = group.awaitLeader(group.hosts);
+            RaftNode leader = replica.node;
             long term = leader.status().term();
+            long startNanos = cluster.world.nowNanos();
             CompletableFuture<?> read = group.read(cluster.pick(group.replicasOn(group.hosts)));
             cluster.advance(ELECTION_TIMEOUT / 5);
+            if (group.application.has(Trait.DURABLE)
+                    && replica.host.database(group).wasFoundCorruptSince(startNanos)) {
+                continue; // that leader must hand over
+            }
             if (!HostCluster.hasSucceeded(read)
                     || !leader.status().isLeader()
                     || leader.status().term() != term) {
