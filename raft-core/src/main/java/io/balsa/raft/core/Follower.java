@@ -310,6 +310,7 @@ final class Follower extends Role {
     /** The acknowledgement is held back until the installation is durable. */
     @Override
     void onSnapshotReceived(SnapshotInfo snapshot) {
+        onMissing(log.lastIndex() + 1); // the snapshot may have replaced a longer, conflicting tail
         verifiedIndex = Math.max(verifiedIndex, snapshot.index());
         if (leader != null) {
             accept(leader, snapshot.index());
