@@ -45,11 +45,11 @@ class ServiceConfigTest {
 
     @ParameterizedTest(name = "{2}")
     @CsvSource(delimiter = '|', textBlock = """
-            "id": 1,    | "id": 1    | config, line 10: Unexpected character
+            "id": 1,    | "id": 1    | config, line 12: Unexpected character
             "id": 1,    | "id": one, | config, line 7: Unrecognized token
             "id": 1,    | "id": 1.5, | config, line 7: id must be a 64-bit whole number
             "3":        | "3":null// | the setting members.3 is missing
-            "1s"        | "soon"     | config, line 34:
+            "1s"        | "soon"     | config, line 36:
             "cluster":  | //         | the setting cluster is missing
             "id":       | //         | the setting id is missing
             """)
