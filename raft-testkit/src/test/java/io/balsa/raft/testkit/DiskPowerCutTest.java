@@ -57,12 +57,13 @@ class DiskPowerCutTest {
         Draws draws = new Draws(31L * operation + seed);
         disk.crash(mode, draws);
         Crash next = mode;
-        power.after(draws.nextInt(40));
+        int maxOperations = 50; // grows, so that even a longer recovery completes
+        power.after(draws.nextInt(maxOperations));
         while (losesPower(() -> StorageScenario.recover(disk))) {
             recoveries++;
             next = MODES.get(draws.nextInt(MODES.size()));
             disk.crash(next, draws);
-            power.after(draws.nextInt(40));
+            power.after(draws.nextInt(++maxOperations));
         }
         power.after(Long.MAX_VALUE);
         disk.crash(Crash.PROCESS_ONLY, draws);
