@@ -95,6 +95,9 @@ final class StoreTracker {
 
     /** The next membership to append, if any: a demotion, a promotion or newly learned store ids, in that order. */
     Optional<Membership> nextMembership() {
+        if (core.disk().isSlow(core.nowNanos())) {
+            return Optional.empty(); // only a sole voter leads with a stalled disk, and a promotion would depose it
+        }
         Membership membership = log.membership();
         Optional<Membership> next = withLostStoreDemoted(membership);
         next = next.isPresent() ? next : withPromoted(membership);
