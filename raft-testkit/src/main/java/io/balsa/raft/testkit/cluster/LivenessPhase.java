@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.cluster;
 
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Membership;
@@ -252,7 +253,13 @@ final class LivenessPhase {
                 return false;
             }
         }
-        return !all.isEmpty();
+        return !all.isEmpty() && all.stream().noneMatch(LivenessPhase::isRebuilding);
+    }
+
+    /** A node keeps its applied index while it replays the log into a cleared database. */
+    private static boolean isRebuilding(SimulatedServer server) {
+        RaftHealth health = server.node().orElseThrow().health();
+        return !health.ready() && health.has(RaftHealth.Kind.STORE_CORRUPT);
     }
 
     /**
