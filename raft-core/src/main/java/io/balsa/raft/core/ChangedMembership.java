@@ -91,7 +91,7 @@ final class ChangedMembership {
 
     /**
      * Whether a repeated replacement would end with more voters than its first attempt, because another server has taken the seat.
-     * If the log no longer shows that attempt, an even number of voters counts as one too many.
+     * If the log no longer shows that attempt, the intended number is unknown, and the request stands.
      */
     private static boolean hasSurplusVoter(Membership after, MembershipChange change, RaftLog log) {
         List<NodeId> named =
@@ -100,7 +100,7 @@ final class ChangedMembership {
                 .filter(first -> !first.isJoint() && named.stream().allMatch(first::contains))
                 .findFirst()
                 .map(first -> votersExcept(after, named) > votersExcept(first, named))
-                .orElse(votersExcept(after, List.of()) % 2 == 0);
+                .orElse(false);
     }
 
     private static long votersExcept(Membership membership, List<NodeId> excluded) {

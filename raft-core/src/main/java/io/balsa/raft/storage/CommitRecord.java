@@ -2,7 +2,7 @@ package io.balsa.raft.storage;
 
 /**
  * What a server remembers about its committed entries. Raft does not need this record. It protects the last copy of those entries
- * after other servers' disks have returned to an earlier state.
+ * after other servers' disks have returned to an earlier state. Immutable.
  *
  * @param committed a durable entry that is known to be committed. The server ignores a position that its log does not contain
  * @param contradictedEnd the end of the log when a leader contradicted it; {@link LogPosition#ZERO} if no leader has

@@ -457,6 +457,18 @@ class RepeatedChangeTest {
             assertThat(voters(leader)).containsExactly(1L, 2L, 4L);
         }
 
+        @Test
+        void fillsTheFourthSeatIfTheLogShowsNoFirstAttempt() {
+            for (MembershipChange step : List.of(begin().addVoter(member(5)), begin().remove(id(3)))) {
+                change(step);
+                acknowledgeUntilIdle(2, 3, 5);
+            }
+
+            repeatReplacementAfter();
+
+            assertThat(voters(leader)).containsExactly(1L, 2L, 4L, 5L);
+        }
+
         private void repeatReplacementAfter(MembershipChange... others) {
             change(begin().addLearner(member(4)));
             acknowledgeUntilIdle(2, 3, 4);

@@ -44,13 +44,10 @@ final class IdleEpisodes {
             long startNanos = cluster.world.nowNanos();
             CompletableFuture<?> read = group.read(cluster.pick(group.replicasOn(group.hosts)));
             cluster.advance(ELECTION_TIMEOUT / 5);
-            if (group.application.has(Trait.DURABLE)
-                    && replica.host.database(group).wasFoundCorruptSince(startNanos)) {
-                continue; // that leader must hand over
-            }
-            if (!HostCluster.hasSucceeded(read)
-                    || !leader.status().isLeader()
-                    || leader.status().term() != term) {
+            boolean mustHandOver = group.application.has(Trait.DURABLE)
+                    && replica.host.database(group).wasFoundCorruptSince(startNanos);
+            boolean stillLeads = leader.status().isLeader() && leader.status().term() == term;
+            if (!HostCluster.hasSucceeded(read) || !(stillLeads || mustHandOver)) {
                 throw new Violation("L4", "a read failed or deposed the leader of the idle " + group.describe());
             }
             cluster.coverage.count(HostCounter.CALM_WAKE_UPS);
