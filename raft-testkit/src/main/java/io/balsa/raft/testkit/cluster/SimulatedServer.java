@@ -678,6 +678,12 @@ final class SimulatedServer extends SimulatedProcess {
         };
     }
 
+    /** The load thread writes the commit record, so a stalled disk holds up that thread too. */
+    @Override
+    public long blockedUntilNanos(Agent agent) {
+        return Math.max(pausedUntilNanos(), agent.name().equals("load") ? stalledUntilNanos : 0);
+    }
+
     private long takeStallNanos() {
         long nanos = stallNanos;
         stallNanos = 0;

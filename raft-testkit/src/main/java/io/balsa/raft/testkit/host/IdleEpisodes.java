@@ -154,12 +154,14 @@ final class IdleEpisodes {
         CompletableFuture<Void> stall = victim.syncBlockingPoint.blockDuring(() -> {
             cluster.coverage.count(HostCounter.DISK_STALLS);
             cluster.world.log(victim.host, () -> "has a stalled disk");
+            victim.host.diskStalled = true;
             cluster.advance(config.maxSyncDelay().toNanos() + 2 * ELECTION_TIMEOUT);
             cluster.groups.forEach(other -> victim.host.replica(other).ifPresent(other::startWrite));
             writeWithout(victim.host);
             if (group.replicasOn(group.hosts).stream().anyMatch(peer -> peer.considersLive(victim.host))) {
                 throw new Violation("G2", victim.host + " counts as live although its log is stalled");
             }
+            victim.host.diskStalled = false;
         });
         group.leaderOn(group.hosts).ifPresent(group::startWrite);
         cluster.awaitResult("a sync", stall);

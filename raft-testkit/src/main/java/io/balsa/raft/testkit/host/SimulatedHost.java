@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 /** A real {@link HostRuntime} with its shared log on a simulated disk, across crashes and restarts. */
 final class SimulatedHost extends SimulatedProcess {
 
+    private static final long STALL_POLL_NANOS = 50_000_000;
+
     static final String CLUSTER = "simulated";
 
     private static final int SEGMENT_BYTES = 4 << 10;
@@ -62,6 +64,8 @@ final class SimulatedHost extends SimulatedProcess {
     private @Nullable HostRuntime runtime;
     private long backlogUntilNanos;
     private long slowLogNanos;
+
+    boolean diskStalled;
     private long logCycleEndNanos;
     private boolean starting;
     private int crashes;
@@ -380,6 +384,9 @@ final class SimulatedHost extends SimulatedProcess {
 
     @Override
     public long blockedUntilNanos(Agent agent) {
+        if (diskStalled && agent.name().startsWith("load")) { // those workers write the commit records
+            return cluster.world.nowNanos() + STALL_POLL_NANOS;
+        }
         if (slowLogNanos > 0 && agent.name().startsWith("log")) {
             if (logCycleEndNanos < cluster.world.nowNanos()) {
                 logCycleEndNanos = cluster.world.nowNanos() + slowLogNanos;

@@ -173,7 +173,9 @@ class BranchCoverageTest {
         /** Whether the line is an assertion, or the condition of a check that throws a {@code SafetyViolation}. */
         private static boolean isAssertion(List<String> source, int line) {
             return source.get(line - 1).strip().startsWith("assert ")
-                    || source.get(line).strip().startsWith("throw new SafetyViolation(");
+                    || source.get(line)
+                            .strip()
+                            .matches("throw (new SafetyViolation|SafetyViolation.contradiction)\\(.*");
         }
     }
 }
