@@ -9,7 +9,7 @@ import io.balsa.raft.storage.SnapshotInfo;
  *
  * @param offset the chunk's byte offset in the snapshot
  * @param data empty only if the snapshot is empty, or to ask how much the follower has
- * @param terms those of the leader's committed log; none without data, or below library level 5
+ * @param terms those of the leader's committed log; none without data, or for a follower that does not support library level 5
  */
 public record InstallSnapshot(
         long term, NodeId from, NodeId to, SnapshotInfo snapshot, long offset, SnapshotBytes data, TermStarts terms)

@@ -13,6 +13,7 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.message.NodeMessage;
+import io.balsa.raft.message.TermStarts;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NodeParts;
@@ -228,7 +229,7 @@ final class ReplicaAssembly {
         leaders = new LeaderMonitor(status::read, apply);
         watchdog = watchdog();
         leadership = new Leadership(seams.clock(), this::retryRead);
-        loader = new FollowerLoader(load, leadership, quarantine, replicated, publisher, this::step, seams.hosting());
+        loader = followerLoader();
         requests = new Requests(peers, apply, completer, budgets.pending(), leadership, catchUp);
         pacer = new Pacer(core, parts.config(), apply.pace(), quarantine, requests, seams.clock(), wakeConsensus);
         lag = lagMonitor();
@@ -649,6 +650,17 @@ final class ReplicaAssembly {
     // --- state machine ---
 
     /** The time serves as the first incarnation id, because it differs from the ids of earlier incarnations. */
+    private FollowerLoader followerLoader() {
+        return new FollowerLoader(
+                load,
+                leadership,
+                quarantine,
+                peer -> history.supports(peer, LibraryFeature.TERM_STARTS) ? replicated.knownTerms() : TermStarts.NONE,
+                publisher,
+                this::step,
+                seams.hosting());
+    }
+
     private Quarantine quarantine() {
         return new Quarantine(seams.clock().nanoTime());
     }

@@ -3,16 +3,20 @@ package io.balsa.raft.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.RepairRequest;
+import io.balsa.raft.message.TermStarts;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
@@ -28,20 +32,43 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RollbackTest {
 
     private static final Duration WHILE = Duration.ofSeconds(10);
+    private static final SupportedLevels LEVEL_4 = new SupportedLevels(4, 1, 1);
 
     @AutoClose
-    private final SteppedCluster cluster = new SteppedCluster(
-            3,
-            SteppedNode.config()
-                    .snapshots(SnapshotConfig.builder().trailingEntries(0).build())
-                    .build());
+    private SteppedCluster cluster;
 
-    private final long first = cluster.awaitLeader();
-    private final long second = first % 3 + 1;
-    private final long third = second % 3 + 1;
+    private long first;
+    private long second;
+    private long third;
 
     RollbackTest() {
+        bootstrap(SupportedLevels.DEFAULT);
+    }
+
+    private void bootstrap(SupportedLevels levels) {
+        RaftConfig config = SteppedNode.config()
+                .snapshots(SnapshotConfig.builder().trailingEntries(0).build())
+                .build();
+        cluster = new SteppedCluster(SteppedNode.voters(1, 2, 3), config, levels, parts -> parts);
+        nameNodes();
         write(1, "shared");
+    }
+
+    private void nameNodes() {
+        first = cluster.awaitLeader();
+        second = first % 3 + 1;
+        third = second % 3 + 1;
+    }
+
+    /** Replaces the cluster with one that was upgraded and has not activated level 5. */
+    private void upgradeFromLevel4() {
+        cluster.close();
+        bootstrap(LEVEL_4);
+        cluster.levels = SupportedLevels.DEFAULT;
+        List.of(first, second, third).forEach(id -> restart(id, cluster.stores.get(id)));
+        nameNodes();
+        write(1, "upgraded");
+        assertThat(cluster.server(first).running().replica.history.levels()).contains(LEVEL_4.highest());
     }
 
     private void write(int count, String command) {
@@ -159,6 +186,7 @@ class RollbackTest {
     })
     void theLastCopySurvivesTheRollbackOfAMajority(int laterWrites, boolean ownCompacted, boolean leaderCompacted) {
         MemoryStorage secondImage = image(second);
+        cluster.awaitLeader(); // two followers that restart together could depose the leader
         MemoryStorage thirdImage = image(third);
         write(5, "precious");
         if (ownCompacted) {
@@ -185,6 +213,31 @@ class RollbackTest {
             assertStandsAside(first);
             assertThat(cluster.applied(first)).isEqualTo(acknowledged);
         }
+    }
+
+    @Test
+    void aSnapshotIsCheckedBelowLevel5() {
+        upgradeFromLevel4();
+
+        theLastCopySurvivesTheRollbackOfAMajority(20, false, true);
+    }
+
+    @Test
+    void aFollowerThatReturnsToAnEarlierReleaseIsSentNoTerms() {
+        upgradeFromLevel4();
+        cluster.stop(second);
+        write(5, "later");
+        compact(first);
+        cluster.levels = LEVEL_4;
+        cluster.loses = message ->
+                message instanceof InstallSnapshot chunk && !chunk.terms().equals(TermStarts.NONE);
+
+        cluster.start(second);
+        cluster.advance(WHILE);
+
+        assertThat(cluster.node(second).status().appliedIndex())
+                .isEqualTo(cluster.node(first).status().lastIndex());
+        assertThat(cluster.sent(InstallSnapshot.class)).isNotEmpty();
     }
 
     private void assertStandsAside(long id) {

@@ -6,16 +6,17 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Load;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.SnapshotBytes;
+import io.balsa.raft.message.TermStarts;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.log.LoadAgent;
 import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.state.Quarantine;
-import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Uses the load agent to fetch the entries and snapshot chunks that a leader needs for its followers. */
 public final class FollowerLoader {
@@ -23,7 +24,7 @@ public final class FollowerLoader {
     private final LoadAgent agent;
     private final Leadership leadership;
     private final Quarantine quarantine;
-    private final ReplicatedState replicated;
+    private final Function<NodeId, TermStarts> termsFor;
     private final SnapshotPublisher publisher;
     private final Consumer<Input> consensus;
     private final Optional<Hosting> hosting;
@@ -36,7 +37,7 @@ public final class FollowerLoader {
             LoadAgent agent,
             Leadership leadership,
             Quarantine quarantine,
-            ReplicatedState replicated,
+            Function<NodeId, TermStarts> termsFor,
             SnapshotPublisher publisher,
             Consumer<Input> consensus,
             Optional<Hosting> hosting) {
@@ -44,7 +45,7 @@ public final class FollowerLoader {
         this.agent = agent;
         this.leadership = leadership;
         this.quarantine = quarantine;
-        this.replicated = replicated;
+        this.termsFor = termsFor;
         this.publisher = publisher;
         this.consensus = consensus;
     }
@@ -74,7 +75,7 @@ public final class FollowerLoader {
 
     /** Called by any thread. */
     private void read(Load.Chunk chunk) {
-        read(chunk, data -> consensus.accept(new Input.ChunkLoaded(chunk, data, replicated.terms())));
+        read(chunk, data -> consensus.accept(new Input.ChunkLoaded(chunk, data, termsFor.apply(chunk.follower()))));
     }
 
     /**

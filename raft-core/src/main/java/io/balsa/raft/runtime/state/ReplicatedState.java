@@ -54,7 +54,8 @@ public final class ReplicatedState {
     private GroupState group = GroupState.BASELINE;
     private long lastTerm;
     private long lastExecuted; // the last entry that called the state machine for a result, outside a batch
-    private volatile TermStarts terms = TermStarts.NONE;
+    private TermStarts terms = TermStarts.NONE;
+    private volatile TermStarts knownTerms = TermStarts.NONE;
     private volatile boolean sessionsFull;
     private volatile boolean changingLevel;
 
@@ -99,6 +100,10 @@ public final class ReplicatedState {
         if ((isNewTerm || next.isPresent())
                 && LibraryFeature.TERM_STARTS.isActiveAt(group.levels().library())) {
             terms = terms.with(new LogPosition(index, lastTerm));
+        }
+        if (isNewTerm) {
+            TermStarts known = knownTerms.with(new LogPosition(index, lastTerm));
+            knownTerms = known.equals(terms) ? terms : known; // an idle group keeps one list
         }
         byte[] result = hasResult(run.kind()) && next.isEmpty() ? execute(run, index) : NO_RESULT;
         // A retry returns what its session has kept. After a restart of the hashes, that can come from different
@@ -338,9 +343,20 @@ public final class ReplicatedState {
         return group;
     }
 
-    /** Called by any thread. */
+    /** The terms that snapshots and databases store. Earlier releases cannot read them, so the list is empty below level 5. */
     public TermStarts terms() {
         return terms;
+    }
+
+    /** The stored terms, and those that this node has applied since its state was loaded. Called by any thread. */
+    public TermStarts knownTerms() {
+        return knownTerms;
+    }
+
+    private void loadTerms(TermStarts stored, LogPosition last) {
+        lastTerm = last.term();
+        terms = stored;
+        knownTerms = stored.with(last);
     }
 
     public LogTime time() {
@@ -362,8 +378,7 @@ public final class ReplicatedState {
     public void resume(SavedState saved) {
         sessions = saved.sessions();
         setGroup(saved.replica().group());
-        lastTerm = saved.last().term();
-        terms = saved.terms();
+        loadTerms(saved.terms(), saved.last());
         time.jump(saved.progress().time(), saved.last());
         hashes.resume(
                 saved.progress().hashes(), saved.last().index(), saved.replica().divergence());
@@ -418,8 +433,7 @@ public final class ReplicatedState {
         hashes.reset();
         sessions = null;
         setGroup(GroupState.BASELINE);
-        lastTerm = 0;
-        terms = TermStarts.NONE;
+        loadTerms(TermStarts.NONE, LogPosition.ZERO);
         time.jump(0, LogPosition.ZERO);
         checkSessions();
     }
@@ -430,8 +444,7 @@ public final class ReplicatedState {
         hashes.adopt(parsed.group.hashEpoch(), parsed.seal);
         sessions = parsed.sessions;
         setGroup(parsed.group);
-        lastTerm = last.term();
-        terms = parsed.terms;
+        loadTerms(parsed.terms, last);
         time.jump(parsed.time, last);
         onSessionsLoaded();
     }

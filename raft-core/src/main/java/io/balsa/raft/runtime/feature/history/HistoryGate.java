@@ -11,6 +11,7 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Readiness;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.HistoryMessage;
@@ -101,6 +102,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     private static final class Link {
         private volatile Release release = Release.UNKNOWN;
         private volatile boolean hasHistory;
+        private volatile int maxLibrary;
         private volatile @Nullable Finding finding;
         private long nextProbeNanos;
         private long nextNoticeNanos;
@@ -453,6 +455,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
 
     private void learn(Link link, Stamp peer, Message message) {
         link.hasHistory = peer.history().exists();
+        link.maxLibrary = peer.supported().maxLibrary();
         if (!peer.isAbsent()) {
             link.release = Release.STAMPING;
         } else if (message instanceof LevelReply) {
@@ -591,6 +594,12 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     public Optional<Levels> levels() {
         View now = view;
         return now.established || !now.latest.history().exists() ? Optional.of(now.committed) : Optional.empty();
+    }
+
+    /** Whether the peer's release is known to have this feature, even if the group has not activated it. Called by any thread. */
+    public boolean supports(NodeId peer, LibraryFeature feature) {
+        Link link = links.get(peer);
+        return feature.isActiveAt(Math.max(view.committed.library(), link == null ? 0 : link.maxLibrary));
     }
 
     /** The history id; empty until the id is committed. Called by any thread. */
