@@ -164,11 +164,15 @@ final class Follower extends Role {
             return;
         }
 
+        boolean isLossKnown = log.repairCovers(acknowledgedIndex, core.currentTerm()); // the merge may end that repair
+
         // "If an existing entry conflicts with a new one, delete the existing entry and all that follow it. Append any
         // new entries not already in the log."
         long deletedFrom = log.merge(request.runs());
         core.outbox().dropAcknowledgementsFrom(deletedFrom);
-        onMissing(deletedFrom);
+        if (!isLossKnown) {
+            onMissing(deletedFrom);
+        }
 
         // "Set commitIndex = min(leaderCommit, index of last new entry)." The log's own last index would be wrong:
         // entries after the new ones may come from a deposed leader.

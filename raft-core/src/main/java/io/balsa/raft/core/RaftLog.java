@@ -92,10 +92,15 @@ final class RaftLog {
 
     /** Begins a repair of unknown extent in the position's term, unless a repair already goes as far as the position. */
     void beginRepair(LogPosition lost) {
-        if (isLossUnbounded() ? lost.term() > repairTarget.term() : lost.index() > repairTarget.index()) {
+        if (!repairCovers(lost.index(), lost.term())) {
             repairTarget = new LogPosition(Long.MAX_VALUE, lost.term());
             unwrittenRepair = Optional.of(repairTarget);
         }
+    }
+
+    /** Whether the current repair goes as far as an index that was acknowledged in this term. */
+    boolean repairCovers(long index, long term) {
+        return isLossUnbounded() ? term <= repairTarget.term() : index <= repairTarget.index();
     }
 
     /** Ends a repair of unknown extent: see {@link RepairBound}. */

@@ -109,6 +109,18 @@ class RepairTest {
     class Repaired {
 
         @Test
+        @DisplayName("only once, if the corruption has uncovered entries that were overwritten")
+        void onlyOnceAfterAConflict() {
+            TestServer server = corrupted(3);
+            server.receive(new Heartbeat(2, ONE, TWO, 3, 1));
+
+            server.receive(new AppendEntries(2, ONE, TWO, at(1, 1), List.of(run(2, 2, "a", "b")), 3));
+
+            assertThat(server.core().commitIndex()).isEqualTo(3);
+            assertThat(server.core().isUnderRepair()).isFalse();
+        }
+
+        @Test
         @DisplayName("when a leader has resent the lost entries, and not before")
         void endsWhenEntriesAreResent() {
             TestServer server = corrupted(2);
