@@ -18,6 +18,8 @@ module io.balsa.raft {
     exports io.balsa.raft.typed;
     exports io.balsa.raft.message to
             io.balsa.raft.testkit;
+    exports io.balsa.raft.identity to
+            io.balsa.raft.testkit;
     exports io.balsa.raft.core to
             io.balsa.raft.testkit;
     exports io.balsa.raft.runtime to

@@ -2,6 +2,7 @@ package io.balsa.raft.core;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.message.RequestVote;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -291,7 +292,7 @@ final class Candidacy {
         if ((maySpoilVote || core.settings().preVote() || isExpedited()) && !isOnlyVoter()) {
             core.become(new PreCandidate(core));
         } else {
-            core.becomeCandidate(/* transfer= */ false);
+            core.becomeCandidate(RequestVote.Cause.TIMEOUT);
         }
     }
 

@@ -9,15 +9,14 @@ import io.balsa.raft.message.RequestVoteReply;
 /** The role that requests votes in its own term (section 3.4). */
 final class Candidate extends Campaigner {
 
-    private final boolean transfer;
+    private final RequestVote.Cause cause;
     private final long ownVoteReadyNumber; // the Ready that persists the candidate's own vote
     private final VoteWait wait;
     private boolean ownVoteDurable;
 
-    /** Starts an election after a timeout or, with {@code transfer}, at the leader's request. */
-    Candidate(RaftCore core, boolean transfer) {
+    Candidate(RaftCore core, RequestVote.Cause cause) {
         super(core);
-        this.transfer = transfer;
+        this.cause = cause;
         ownVoteReadyNumber = core.nextReadyNumber();
         wait = new VoteWait(core);
     }
@@ -35,7 +34,7 @@ final class Candidate extends Campaigner {
 
     @Override
     void requestVote(NodeId voter) {
-        core.send(new RequestVote(core.currentTerm(), core.self(), voter, log.last(), transfer));
+        core.send(new RequestVote(core.currentTerm(), core.self(), voter, log.last(), cause));
     }
 
     /** The candidate's own vote counts only once it is durable, like any other (section 3.8). */

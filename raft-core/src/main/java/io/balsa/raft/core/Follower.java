@@ -12,6 +12,7 @@ import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.InstallSnapshotReply;
 import io.balsa.raft.message.ReadReply;
 import io.balsa.raft.message.RepairReply;
+import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -325,7 +326,7 @@ final class Follower extends Role {
     @Override
     public void onTimeoutNow(TimeoutNow request) {
         if (request.from().equals(leader) && core.candidacy().mayAcceptTransfer()) {
-            core.becomeCandidate(/* transfer= */ true);
+            core.becomeCandidate(RequestVote.Cause.TRANSFER);
         }
     }
 

@@ -5,6 +5,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
+import io.balsa.raft.message.RequestVote;
 import java.util.Comparator;
 
 /**
@@ -78,7 +79,7 @@ final class PreCandidate extends Campaigner {
 
     @Override
     void onWon() {
-        core.becomeCandidate(/* transfer= */ false);
+        core.becomeCandidate(RequestVote.Cause.TIMEOUT);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.RemovalInquiry;
+import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
@@ -533,7 +534,7 @@ public final class RaftCore implements Input.Handler {
         if (log.lastIndex() == 0) {
             bootstrapping = bootstrapping.with(input.entry());
             if (input.campaign() && candidacy.mayBootstrapOnRequest()) {
-                becomeCandidate(/* transfer= */ true);
+                becomeCandidate(RequestVote.Cause.BOOTSTRAP);
             }
         }
     }
@@ -675,12 +676,11 @@ public final class RaftCore implements Input.Handler {
     }
 
     /**
-     * "To begin an election, a follower increments its current term and transitions to candidate state" (section 3.4). With {@code
-     * transfer}, the leader has requested the election (section 3.10), or an operator has requested the cluster's first election.
+     * "To begin an election, a follower increments its current term and transitions to candidate state" (section 3.4).
      */
-    void becomeCandidate(boolean transfer) {
+    void becomeCandidate(RequestVote.Cause cause) {
         setHardState(new HardState(currentTerm() + 1, Optional.of(self)));
-        become(new Candidate(this, transfer));
+        become(new Candidate(this, cause));
     }
 
     /** Casts this term's vote. */

@@ -197,7 +197,7 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     @Override
     public void onRequestVote(RequestVote request) {
         boolean voteAvailable = core.votedFor().map(request.from()::equals).orElse(true);
-        boolean protectsLeader = core.candidacy().isBoundByLease() && !request.transfer();
+        boolean protectsLeader = core.candidacy().isBoundByLease() && !request.isRequested();
         boolean granted = voteAvailable
                 && !protectsLeader
                 && !log.isUnderRepair()
@@ -221,7 +221,7 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     private boolean ignores(RequestVote request) {
         boolean protectsLeader = (core.settings().checkQuorum() && hasLiveLeader())
                 || core.candidacy().isBoundByLease();
-        boolean ignored = protectsLeader && !request.transfer();
+        boolean ignored = protectsLeader && !request.isRequested();
         long removedAt = ignored ? removedAt(request.from()) : 0;
         if (removedAt > 0) {
             core.send(new RequestVoteReply(

@@ -4,7 +4,8 @@ package io.balsa.raft.message;
  * A message that compares the feature levels and history ids of two servers. Its content is the frame's stamp (see
  * {@link MessageCodec#STAMPED}). The consensus core never sees it.
  */
-public sealed interface HistoryMessage extends Message permits LevelProbe, LevelReply, HistoryRefusal {
+public sealed interface HistoryMessage extends Message
+        permits LevelProbe, LevelReply, LeaderProbe, LeaderReply, HistoryRefusal {
 
     /** These messages belong to no term. */
     @Override

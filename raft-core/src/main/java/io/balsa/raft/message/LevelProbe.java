@@ -13,9 +13,6 @@ public record LevelProbe(NodeId from, NodeId to, long nonce) implements HistoryM
     /** The nonce of a probe or reply that is not part of a survey. */
     public static final long NO_SURVEY = ReleasedEncodings.FIRST_LEVEL_NONCE;
 
-    /** The nonce of a probe that also asks whether the peer has a leader; see {@link LevelReply#HAS_LEADER}. */
-    public static final long ASKS_FOR_LEADER = nonceOf(0x4C45_4144_4552_3FL);
-
     /** Maps any number to a nonce. */
     public static long nonceOf(long number) {
         return NO_SURVEY | (number & (NO_SURVEY - 1));

@@ -8,8 +8,4 @@ import io.balsa.raft.cluster.NodeId;
  *
  * @param nonce the probe's nonce, or {@link LevelProbe#NO_SURVEY} if there was no probe
  */
-public record LevelReply(NodeId from, NodeId to, long nonce) implements HistoryMessage {
-
-    /** Replaces {@link LevelProbe#ASKS_FOR_LEADER} if the sender has a live leader. Earlier releases always repeat the nonce. */
-    public static final long HAS_LEADER = LevelProbe.ASKS_FOR_LEADER + 1;
-}
+public record LevelReply(NodeId from, NodeId to, long nonce) implements HistoryMessage {}

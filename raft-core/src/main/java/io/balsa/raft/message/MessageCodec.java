@@ -126,7 +126,7 @@ public final class MessageCodec {
         Message message = switch (kind) {
             case PRE_VOTE -> ReleasedEncodings.contentOf(new PreVote(term, from, to, position(in)));
             case PRE_VOTE_REPLY -> ReleasedEncodings.contentOf(preVoteReply(term, from, to, in), stamped);
-            case REQUEST_VOTE -> new RequestVote(term, from, to, position(in), flag(in));
+            case REQUEST_VOTE -> ReleasedEncodings.voteRequest(term, from, to, position(in), flag(in));
             case REQUEST_VOTE_REPLY ->
                 new RequestVoteReply(term, from, to, flag(in), in.getLong(), notNegative(in.getLong()));
             case APPEND_ENTRIES -> appendEntries(term, from, to, in);
@@ -300,7 +300,7 @@ public final class MessageCodec {
         @Override
         public void onRequestVote(RequestVote request) {
             output(put(header(REQUEST_VOTE, request, POSITION_BYTES + 1), request.last())
-                    .put(flag(request.transfer())));
+                    .put(flag(request.isRequested())));
         }
 
         @Override

@@ -21,6 +21,8 @@ import java.util.Optional;
  *   <tr><td>RemovalReply</td><td>PreVoteReply</td><td>a request term in the same range</td></tr>
  *   <tr><td>LevelProbe</td><td>PreVote</td><td>a term from 2^61</td></tr>
  *   <tr><td>LevelReply</td><td>PreVoteReply</td><td>a request term from 2^61; granted, or without a stamp</td></tr>
+ *   <tr><td>LeaderProbe, LeaderReply</td><td>LevelProbe, LevelReply</td><td>two reserved nonces</td></tr>
+ *   <tr><td>an operator's RequestVote</td><td>that of a transfer</td><td>an empty log</td></tr>
  *   <tr><td>HistoryRefusal</td><td>PreVoteReply</td><td>a request term from 2^61; refused, with a stamp</td></tr>
  *   <tr><td>VersionReport</td><td>HashReply</td><td>the incarnation -2^63</td></tr>
  *   <tr><td>AddressAnnouncement</td><td>HashReply</td><td>group -100</td></tr>
@@ -45,6 +47,8 @@ public final class ReleasedEncodings {
     static final long FIRST_REMOVAL_NONCE = 1L << 60;
     static final long FIRST_LEVEL_NONCE = 1L << 61;
 
+    private static final long ASKS_FOR_LEADER = FIRST_LEVEL_NONCE | 0x4C45_4144_4552_3FL;
+    private static final long HAS_LEADER = ASKS_FOR_LEADER + 1;
     private static final long VERSIONS = Long.MIN_VALUE;
     private static final long ADDRESS = 1;
     private static final long ADDRESS_AND_QUESTION = 2;
@@ -53,10 +57,21 @@ public final class ReleasedEncodings {
 
     private ReleasedEncodings() {}
 
+    /** A transfer needs a leader, so its candidate's log is never empty. */
+    static RequestVote voteRequest(long term, NodeId from, NodeId to, LogPosition last, boolean requested) {
+        RequestVote.Cause ifRequested = last.index() == 0 ? RequestVote.Cause.BOOTSTRAP : RequestVote.Cause.TRANSFER;
+        return new RequestVote(term, from, to, last, requested ? ifRequested : RequestVote.Cause.TIMEOUT);
+    }
+
     // --- in pre-votes ---
 
     static Message carrierOf(HistoryMessage message) {
-        if (message instanceof LevelProbe probe) {
+        if (message instanceof LeaderProbe) {
+            return carrierOf(new LevelProbe(message.from(), message.to(), ASKS_FOR_LEADER));
+        } else if (message instanceof LeaderReply reply) {
+            return carrierOf(
+                    new LevelReply(reply.from(), reply.to(), reply.hasLeader() ? HAS_LEADER : ASKS_FOR_LEADER));
+        } else if (message instanceof LevelProbe probe) {
             return new PreVote(probe.nonce(), probe.from(), probe.to(), LogPosition.ZERO);
         }
         return message instanceof LevelReply reply
@@ -75,7 +90,9 @@ public final class ReleasedEncodings {
 
     /** The message that the pre-vote carries, or the pre-vote itself if its term is a real one. */
     static Message contentOf(PreVote carrier) {
-        if (carrier.term() >= FIRST_LEVEL_NONCE) {
+        if (carrier.term() == ASKS_FOR_LEADER) {
+            return new LeaderProbe(carrier.from(), carrier.to());
+        } else if (carrier.term() >= FIRST_LEVEL_NONCE) {
             return new LevelProbe(carrier.from(), carrier.to(), carrier.term());
         }
         return carrier.term() >= FIRST_REMOVAL_NONCE
@@ -86,7 +103,9 @@ public final class ReleasedEncodings {
     /** A release without stamps replies to a probe as to a real pre-vote, so its refusal is still a {@link LevelReply}. */
     static Message contentOf(PreVoteReply carrier, boolean stamped) {
         long nonce = carrier.requestTerm();
-        if (nonce >= FIRST_LEVEL_NONCE) {
+        if (nonce == ASKS_FOR_LEADER || nonce == HAS_LEADER) {
+            return new LeaderReply(carrier.from(), carrier.to(), nonce == HAS_LEADER);
+        } else if (nonce >= FIRST_LEVEL_NONCE) {
             return stamped && !carrier.granted()
                     ? new HistoryRefusal(carrier.from(), carrier.to())
                     : new LevelReply(carrier.from(), carrier.to(), nonce);

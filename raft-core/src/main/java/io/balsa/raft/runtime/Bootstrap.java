@@ -5,6 +5,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.core.Bootstrapping;
+import io.balsa.raft.identity.StoreOrigin;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.StoreMark;
@@ -23,10 +24,8 @@ import java.util.Map;
  * the store records about its own start (ADR 25).
  *
  * @param state the stored state, whose initial membership holds no {@link StoreMark}
- * @param marked see {@link io.balsa.raft.core.Bootstrapping#marked}
- * @param evidence the id of a history that the store has heard of while it was empty; 0 if there is none
  */
-record Bootstrap(StoredState state, boolean marked, long evidence) {
+record Bootstrap(StoredState state, StoreOrigin origin) {
 
     /**
      * The initial membership for a new store, with this node's {@link StoreMark}. A node that does not support history
@@ -34,7 +33,9 @@ record Bootstrap(StoredState state, boolean marked, long evidence) {
      */
     static Membership forNewStore(NodeParts parts, NodeIdentity identity, SupportedLevels levels) {
         boolean needsMark = marksStores(levels) && parts.initialMembership().contains(parts.self());
-        return StoreMark.with(parts.initialMembership(), parts.self(), needsMark ? identity.storeId() : 0);
+        return needsMark
+                ? StoreMark.write(parts.initialMembership(), identity, StoreOrigin.CREATED_EMPTY)
+                : StoreMark.strip(parts.initialMembership(), parts.self());
     }
 
     private static boolean marksStores(SupportedLevels levels) {
@@ -52,20 +53,18 @@ record Bootstrap(StoredState state, boolean marked, long evidence) {
     static Bootstrap of(StoredState stored, NodeParts parts, SupportedLevels levels) {
         boolean isEmpty =
                 stored.promised().equals(LogPosition.ZERO) && stored.last().index() == 0;
-        boolean marked = marksStores(levels) && (isEmpty || StoreMark.isMarked(stored));
-        // A store that lost all its entries to corruption may since have followed a later history than its evidence
-        // names.
-        long evidence = isEmpty || stored.last().index() > 0 ? StoreMark.evidence(stored) : 0;
+        StoreOrigin recorded = StoreMark.read(stored);
+        StoreOrigin origin = recorded.atStart(stored, marksStores(levels));
         if (!stored.memberships().isEmpty() || stored.snapshot().isPresent()) {
-            Membership initial = StoreMark.with(stored.initialMembership(), parts.self(), 0);
-            return new Bootstrap(withInitial(stored, initial), marked, evidence);
+            Membership initial = StoreMark.strip(stored.initialMembership(), parts.self());
+            return new Bootstrap(withInitial(stored, initial), origin);
         }
         Membership founding = stored.initialMembership();
         boolean joins =
                 !founding.contains(parts.self()) && !parts.initialMembership().contains(parts.self());
         boolean differs = !joins && !hasSameRoles(founding, parts.initialMembership());
         boolean mayHaveBootstrapped =
-                stored.hardState().currentTerm() > 0 && evidence == 0 && founding.contains(parts.self());
+                stored.hardState().currentTerm() > 0 && origin.heardOf() == 0 && founding.contains(parts.self());
         if (differs && (!isEmpty || mayHaveBootstrapped)) {
             throw otherMembers(founding, parts, "start it with the initial membership");
         }
@@ -73,9 +72,9 @@ record Bootstrap(StoredState state, boolean marked, long evidence) {
         if (!unusable.isEmpty()) {
             throw new IllegalArgumentException("the node cannot start:\n  " + String.join("\n  ", unusable));
         }
-        if (differs || (marked && !StoreMark.isMarked(stored))) {
-            long mark = evidence != 0 ? evidence : marked ? stored.identity().storeId() : 0;
-            if (!store(parts, mark, differs) && differs) {
+        if (differs || (origin.marked() && !recorded.marked())) {
+            if (!store(parts, StoreMark.write(parts.initialMembership(), stored.identity(), origin), differs)
+                    && differs) {
                 throw otherMembers(
                         founding, parts, "the store has no entries, so empty its directory to use the new list");
             }
@@ -83,18 +82,17 @@ record Bootstrap(StoredState state, boolean marked, long evidence) {
         if (parts.initialMembership().contains(parts.self())) {
             warnOfEvenNumber(parts, parts.initialMembership().voters().size());
         }
-        return new Bootstrap(withInitial(stored, parts.initialMembership()), marked, evidence);
+        return new Bootstrap(withInitial(stored, parts.initialMembership()), origin);
     }
 
     /**
-     * Stores the configured initial membership with this mark, and returns whether the storage replaced it. A full disk
+     * Stores the configured initial membership with its mark, and returns whether the storage replaced it. A full disk
      * fails the start only if the write is required, because the list of members was corrected. If only the mark is
      * missing, a later start writes the mark.
      */
-    private static boolean store(NodeParts parts, long mark, boolean required) {
+    private static boolean store(NodeParts parts, Membership initial, boolean required) {
         try {
-            return parts.storage()
-                    .replaceInitialMembership(StoreMark.with(parts.initialMembership(), parts.self(), mark));
+            return parts.storage().replaceInitialMembership(initial);
         } catch (StorageFullException full) {
             if (required) {
                 throw full;
@@ -123,18 +121,14 @@ record Bootstrap(StoredState state, boolean marked, long evidence) {
                 stored.promised());
     }
 
-    /** The initial membership to store, with this history id as the evidence. An id of 0 means no evidence. */
-    static Membership withEvidence(Membership initial, NodeIdentity self, long historyId) {
-        return StoreMark.with(initial, self.node(), historyId == 0 ? self.storeId() : historyId);
-    }
-
     /**
      * The core's rules for a bootstrap. Evidence of an existing cluster normally stops a bootstrap because the votes
      * are dropped. A sole voter needs no votes, so the core itself must keep that voter from campaigning.
      */
     Bootstrapping rules(FirstEntries firstEntries, boolean explicit) {
         boolean isSoleVoter = state.initialMembership().voters().size() == 1;
-        return new Bootstrapping(marked, !explicit && !(isSoleVoter && evidence != 0), firstEntries.naming(Map.of()));
+        return new Bootstrapping(
+                origin.marked(), !explicit && !(isSoleVoter && origin.heardOf() != 0), firstEntries.naming(Map.of()));
     }
 
     /** Warns only at bootstrap, because a cluster that grows from three voters to five has to pass through four. */

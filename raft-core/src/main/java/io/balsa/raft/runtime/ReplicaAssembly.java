@@ -205,7 +205,7 @@ final class ReplicaAssembly {
         quarantine = quarantine();
         replicated = replicatedState(levels);
         BootstrapGuard.Setup setup = bootstrapSetup(bootstrap, levels, lowest);
-        groupLog = groupLog(bootstrap.state(), StoreMark.evidence(disk.stored()));
+        groupLog = groupLog(bootstrap.state(), StoreMark.read(disk.stored()).heardOf());
         core = core(bootstrap.state(), bootstrap.rules(setup.firstEntries(), setup.explicit()));
         commits = startCore(disk.isNewStore());
 
@@ -361,8 +361,8 @@ final class ReplicaAssembly {
         return new BootstrapGuard.Setup(
                 new FirstEntries(GroupState.first(state, levels, initial), identity, membership.voters()),
                 new Evidence(
-                        bootstrap.evidence(),
-                        id -> log.replaceInitialMembership(Bootstrap.withEvidence(membership, identity, id))),
+                        bootstrap.origin(),
+                        origin -> log.replaceInitialMembership(StoreMark.write(membership, identity, origin))),
                 parts.options().explicitBootstrap());
     }
 

@@ -51,7 +51,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Enforces the import directions between packages and the determinism of the consensus core. */
+/** Enforces the import directions between packages and the determinism of the consensus core and the rules for lost disks. */
 @AnalyzeClasses(
         packages = ArchitectureTest.ROOT,
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoFixtures.class})
@@ -84,7 +84,8 @@ final class ArchitectureTest {
             Map.entry("version", Set.of()),
             Map.entry("session", Set.of("level")),
             Map.entry("message", Set.of("cluster", "storage")),
-            Map.entry("core", Set.of("cluster", "storage", "message")),
+            Map.entry("identity", Set.of("cluster", "compact", "storage", "message")),
+            Map.entry("core", Set.of("cluster", "storage", "message", "identity")),
             Map.entry(
                     API, Set.of("async", "cluster", "event", "metrics", "storage", "transport", "session", "version")),
             Map.entry("typed", Set.of("async", API)),
@@ -104,6 +105,7 @@ final class ArchitectureTest {
                             "version",
                             "session",
                             "message",
+                            "identity",
                             "core",
                             API)));
 
@@ -312,6 +314,9 @@ final class ArchitectureTest {
     static final ArchRule MESSAGE = importsOnlyAllowed("message");
 
     @ArchTest
+    static final ArchRule IDENTITY = importsOnlyAllowed("identity");
+
+    @ArchTest
     static final ArchRule CORE = importsOnlyAllowed("core");
 
     @ArchTest
@@ -334,7 +339,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule CORE_AND_MESSAGES_KNOW_VALUES_NOT_SERVICES = noClasses()
             .that()
-            .resideInAnyPackage(packageOf("core"), packageOf("message"))
+            .resideInAnyPackage(packageOf("core"), packageOf("identity"), packageOf("message"))
             .should()
             .dependOnClassesThat(ours().and(assignableTo(AutoCloseable.class))
                     .as("are ours and must be closed, as Storage and Transport must"))
@@ -382,7 +387,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule THE_CORE_CALLS_NOTHING_WHOSE_RESULT_VARIES = noClasses()
             .that()
-            .resideInAPackage(packageOf("core"))
+            .resideInAnyPackage(packageOf("core"), packageOf("identity"))
             .should()
             .callMethodWhere(isOneOf(Math.class, "random"))
             .orShould()
@@ -459,7 +464,7 @@ final class ArchitectureTest {
     private static ArchRule theCoreMustNotKnow(DescribedPredicate<JavaClass> what) {
         return noClasses()
                 .that()
-                .resideInAPackage(packageOf("core"))
+                .resideInAnyPackage(packageOf("core"), packageOf("identity"))
                 .should()
                 .dependOnClassesThat(what)
                 .because("the same inputs must always give the same outputs")

@@ -120,7 +120,7 @@ final class GoldenText implements Message.Handler, Notice.Handler {
 
     @Override
     public void onRequestVote(RequestVote request) {
-        text = "RequestVote last=" + request.last() + (request.transfer() ? " transfer" : "");
+        text = "RequestVote last=" + request.last() + (request.isRequested() ? " transfer" : "");
     }
 
     @Override

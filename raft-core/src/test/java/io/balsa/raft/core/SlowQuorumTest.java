@@ -138,7 +138,7 @@ final class SlowQuorumTest {
     @Test
     void aSlowVoterSupportsNoOtherElectionUntilItsVoteIsDurable() {
         TestServer voter = cluster(3).server(2);
-        voter.receive(new RequestVote(2, ONE, TWO, at(1, 1), /* transfer= */ false));
+        voter.receive(new RequestVote(2, ONE, TWO, at(1, 1), RequestVote.Cause.TIMEOUT));
 
         voter.advanceToDeadline();
         voter.receive(new PreVote(2, THREE, TWO, at(1, 1)));

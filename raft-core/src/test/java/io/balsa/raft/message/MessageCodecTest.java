@@ -47,7 +47,7 @@ class MessageCodecTest {
                         new PreVoteReply(5, ONE, TWO, 7, /* granted= */ true, /* removedAt= */ 6),
                         "0102" + TERM_FROM_TO_HEX + "000000000000000701" + "0000000000000006"),
                 Arguments.of(
-                        new RequestVote(5, ONE, TWO, LAST, /* transfer= */ true),
+                        new RequestVote(5, ONE, TWO, LAST, RequestVote.Cause.TRANSFER),
                         "0103" + TERM_FROM_TO_HEX + LAST_HEX + "01"),
                 Arguments.of(
                         new RequestVoteReply(

@@ -12,12 +12,13 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Readiness;
+import io.balsa.raft.identity.History;
+import io.balsa.raft.identity.Report;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.GroupState;
-import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -101,10 +102,10 @@ final class EmptySeatTest {
 
     @Test
     void confirmsOnlyAVoterForWhichItNamesNoOtherStore() {
-        assertThat(confirmationFor(THREE, 33)).isEqualTo(LAST);
-        assertThat(confirmationFor(TWO, NAMED_STORE)).isEqualTo(LAST);
-        assertThat(confirmationFor(TWO, NAMED_STORE + 1)).isEqualTo(LogPosition.ZERO);
-        assertThat(confirmationFor(NodeId.of(4), 44)).isEqualTo(LogPosition.ZERO);
+        assertThat(confirmationFor(THREE, 33)).isEqualTo(new Report.SeatConfirmation(LAST));
+        assertThat(confirmationFor(TWO, NAMED_STORE)).isEqualTo(new Report.SeatConfirmation(LAST));
+        assertThat(confirmationFor(TWO, NAMED_STORE + 1)).isEqualTo(Report.NONE);
+        assertThat(confirmationFor(NodeId.of(4), 44)).isEqualTo(Report.NONE);
     }
 
     @Test
@@ -117,7 +118,7 @@ final class EmptySeatTest {
 
             assertThat(joiner.status().lastIndex()).isEqualTo(LAST.index());
             assertThat(joiner.transport.lastStamp.isAbsent()).isFalse();
-            assertThat(joiner.transport.lastStamp.voterLast()).isEqualTo(LogPosition.ZERO);
+            assertThat(joiner.transport.lastStamp.report()).isEqualTo(Report.NONE);
         }
     }
 
@@ -131,13 +132,13 @@ final class EmptySeatTest {
 
             assertThat(joiner.status().lastIndex()).isEqualTo(LAST.index());
             assertThat(joiner.transport.lastStamp.isAbsent()).isFalse();
-            assertThat(joiner.transport.lastStamp.voterLast()).isEqualTo(LogPosition.ZERO);
+            assertThat(joiner.transport.lastStamp.report()).isEqualTo(Report.NONE);
         }
     }
 
-    private LogPosition confirmationFor(NodeId sender, long store) {
+    private Report confirmationFor(NodeId sender, long store) {
         node.receive(new LevelProbe(sender, ONE, LevelProbe.nonceOf(store)));
-        return node.transport.lastStamp.voterLast();
+        return node.transport.lastStamp.report();
     }
 
     private boolean campaignsAfter(NodeId sender, Stamp stamp, long addressedStore) {
@@ -149,6 +150,6 @@ final class EmptySeatTest {
 
     private static Stamp stamp(History history, long store, LogPosition last) {
         return new Stamp(history, false, Levels.BASELINE, SupportedLevels.DEFAULT, store, 0, Readiness.READY)
-                .forVote(last);
+                .with(new Report.SeatConfirmation(last));
     }
 }

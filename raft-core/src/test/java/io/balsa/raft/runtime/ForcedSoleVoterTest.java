@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.message.LeaderProbe;
+import io.balsa.raft.message.LeaderReply;
 import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.LevelReply;
+import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
@@ -90,8 +94,13 @@ final class ForcedSoleVoterTest {
 
     @Test
     void usesTheDocumentedNonces() {
-        assertThat(LevelProbe.ASKS_FOR_LEADER).isEqualTo(0x204C45414445523FL);
-        assertThat(LevelReply.HAS_LEADER).isEqualTo(0x204C454144455240L);
+        NodeId one = NodeId.of(1);
+        NodeId two = NodeId.of(2);
+
+        assertThat(MessageCodec.encode(new LeaderProbe(one, two)))
+                .isEqualTo(MessageCodec.encode(new LevelProbe(one, two, 0x204C45414445523FL)));
+        assertThat(MessageCodec.encode(new LeaderReply(one, two, true)))
+                .isEqualTo(MessageCodec.encode(new LevelReply(one, two, 0x204C454144455240L)));
     }
 
     private void start(boolean checkQuorum) {

@@ -18,6 +18,8 @@ import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.core.Readiness;
+import io.balsa.raft.identity.History;
+import io.balsa.raft.identity.StoreOrigin;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.Greeting;
 import io.balsa.raft.message.Message;
@@ -26,7 +28,6 @@ import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.StoreMark;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.GroupState;
-import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
@@ -255,11 +256,12 @@ final class SelfManagedTest {
         EntryRun first = firstEntry();
         GroupState state = GroupState.decode(first.payload(1));
         List.of(1L, 2L, 3L).forEach(cluster::stop);
-        state.enrolled().forEach((id, storeId) -> {
+        state.initialStores().forEach((id, storeId) -> {
             boolean isEmpty = id.value() == 3;
             MemoryStorage store = new MemoryStorage();
-            long mark = isEmpty ? state.history().id() : storeId;
-            store.open(new NodeIdentity("test", id, storeId), StoreMark.with(SteppedNode.voters(1, 2, 3), id, mark));
+            StoreOrigin origin = new StoreOrigin(true, isEmpty ? state.history().id() : 0);
+            NodeIdentity self = new NodeIdentity("test", id, storeId);
+            store.open(self, StoreMark.write(SteppedNode.voters(1, 2, 3), self, origin));
             if (!isEmpty) {
                 store.writeHardState(new HardState(first.term(), Optional.empty()));
                 store.append(first.slice(1, 1));

@@ -307,7 +307,7 @@ final class SteppedCluster implements AutoCloseable {
 
     /** A store of one of three voters. The store holds only this first entry, without the enrolled store ids. */
     static MemoryStorage unmarkedStore(long id, EntryRun first) {
-        GroupState unnamed = GroupState.decode(first.payload(1)).withEnrolled(Collections.emptySortedMap());
+        GroupState unnamed = GroupState.decode(first.payload(1)).withInitialStores(Collections.emptySortedMap());
         MemoryStorage store = new MemoryStorage();
         store.open(new NodeIdentity("test", NodeId.of(id), 99), SteppedNode.voters(1, 2, 3));
         store.writeHardState(new HardState(first.term(), Optional.empty()));

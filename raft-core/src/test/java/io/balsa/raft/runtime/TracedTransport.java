@@ -6,13 +6,13 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.core.Readiness;
+import io.balsa.raft.identity.History;
 import io.balsa.raft.message.HistoryMessage;
 import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.runtime.consensus.Stamp;
-import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
@@ -122,7 +122,7 @@ public final class TracedTransport implements Transport {
     @Override
     public void send(NodeId to, Frame frame) {
         Message message = MessageCodec.decode(frame.joined());
-        lastStamp = Stamp.of(frame.joined());
+        lastStamp = Stamp.of(frame.joined(), message);
         if (message instanceof LevelProbe probe && probe.nonce() != LevelProbe.NO_SURVEY) {
             lastNonce = probe.nonce();
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.identity.StoreOrigin;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.runtime.agent.StoreMark;
@@ -162,7 +163,7 @@ final class UnnamedVotersTest {
                 .get(cluster.awaitLeader())
                 .read(1, 1, Integer.MAX_VALUE)
                 .get(0);
-        firstEntry = GroupState.decode(first.payload(1)).withEnrolled(Collections.emptySortedMap());
+        firstEntry = GroupState.decode(first.payload(1)).withInitialStores(Collections.emptySortedMap());
         for (long id = 1; id <= size; id++) {
             cluster.stop(id);
             cluster.wipe(id);
@@ -172,7 +173,7 @@ final class UnnamedVotersTest {
 
     /** Starts a store that took part in the bootstrap. */
     private void startOriginal(long id, HardState hardState, String... commands) {
-        start(id, storeId(id), hardState, commands);
+        start(id, 0, hardState, commands);
     }
 
     /** Starts a store that heard of the committed history while it was empty. */
@@ -180,10 +181,11 @@ final class UnnamedVotersTest {
         start(id, firstEntry.history().id(), FOLLOWED, commands);
     }
 
-    private void start(long id, long mark, HardState hardState, String... commands) {
+    private void start(long id, long heardOf, HardState hardState, String... commands) {
         NodeId self = NodeId.of(id);
         MemoryStorage store = new MemoryStorage();
-        store.open(new NodeIdentity("test", self, storeId(id)), StoreMark.with(voters, self, mark));
+        NodeIdentity identity = new NodeIdentity("test", self, storeId(id));
+        store.open(identity, StoreMark.write(voters, identity, new StoreOrigin(true, heardOf)));
         store.writeHardState(hardState);
         store.append(EntryRun.of(1, 1, EntryKind.NO_OP, List.of(firstEntry.encode())));
         for (int i = 0; i < commands.length; i++) {

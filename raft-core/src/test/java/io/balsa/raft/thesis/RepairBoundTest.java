@@ -40,7 +40,7 @@ class RepairBoundTest {
     }
 
     private boolean grantsVote() {
-        server.receive(new RequestVote(3, THREE, TWO, at(3, 2), /* transfer= */ true));
+        server.receive(new RequestVote(3, THREE, TWO, at(3, 2), RequestVote.Cause.TRANSFER));
         server.sync();
         return server.takeSent(RequestVoteReply.class).get(0).granted();
     }

@@ -47,7 +47,7 @@ class RepairTest {
 
     private static boolean votesFor(TestServer server, long term, LogPosition last) {
         // A transfer vote ignores leader stickiness.
-        server.receive(new RequestVote(term, THREE, TWO, last, /* transfer= */ true));
+        server.receive(new RequestVote(term, THREE, TWO, last, RequestVote.Cause.TRANSFER));
         server.sync();
         return server.takeSent(RequestVoteReply.class).get(0).granted();
     }

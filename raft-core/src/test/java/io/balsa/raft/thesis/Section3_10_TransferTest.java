@@ -157,7 +157,7 @@ class Section3_10_TransferTest {
         TestServer leader = leader();
         transfer(leader, 2);
         confirmLatestRound(leader, 2);
-        leader.receive(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), /* transfer= */ true));
+        leader.receive(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), RequestVote.Cause.TRANSFER));
         assertThat(notices(leader, Notice.TransferDone.class)).isEmpty();
 
         leader.receive(new Heartbeat(4, THREE, ONE, 0, 1));
@@ -172,7 +172,7 @@ class Section3_10_TransferTest {
         TestServer leader = leader();
         transfer(leader, 2);
         confirmLatestRound(leader, 2);
-        leader.receive(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), /* transfer= */ true));
+        leader.receive(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), RequestVote.Cause.TRANSFER));
         leader.takeNotices();
 
         leader.advanceTime(2 * ELECTION_TIMEOUT);
@@ -230,8 +230,8 @@ class Section3_10_TransferTest {
 
         assertThat(follower.takeSent(RequestVote.class))
                 .containsExactly(
-                        new RequestVote(2, TWO, ONE, new LogPosition(1, 1), /* transfer= */ true),
-                        new RequestVote(2, TWO, THREE, new LogPosition(1, 1), /* transfer= */ true));
+                        new RequestVote(2, TWO, ONE, new LogPosition(1, 1), RequestVote.Cause.TRANSFER),
+                        new RequestVote(2, TWO, THREE, new LogPosition(1, 1), RequestVote.Cause.TRANSFER));
     }
 
     @Test
@@ -239,7 +239,7 @@ class Section3_10_TransferTest {
     void overridesLeaderStickiness() {
         TestServer follower = follower();
 
-        follower.receive(new RequestVote(2, THREE, TWO, new LogPosition(1, 1), /* transfer= */ true));
+        follower.receive(new RequestVote(2, THREE, TWO, new LogPosition(1, 1), RequestVote.Cause.TRANSFER));
         follower.sync();
 
         assertThat(follower.takeSent(RequestVoteReply.class)).hasSize(1).allMatch(RequestVoteReply::granted);

@@ -235,7 +235,7 @@ class Section6_4_1_LeaseTest {
         TestServer voter = Setup.cluster(3).leases(LEASE).server(2);
         voter.receive(new Heartbeat(1, ONE, TWO, 0, 1));
 
-        voter.receive(new RequestVote(2, THREE, TWO, LogPosition.ZERO, /* transfer= */ true));
+        voter.receive(new RequestVote(2, THREE, TWO, LogPosition.ZERO, RequestVote.Cause.TRANSFER));
 
         assertThat(voter.core().votedFor()).contains(THREE);
     }

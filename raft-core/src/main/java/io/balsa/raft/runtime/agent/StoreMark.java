@@ -3,12 +3,14 @@ package io.balsa.raft.runtime.agent;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.identity.StoreOrigin;
 import io.balsa.raft.storage.StoredState;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a store records about its own start, in its own member of the stored initial membership (ADR 25). Every storage keeps that
+ * The encoding of a {@link StoreOrigin} in the node's own member of the stored initial membership (ADR 25). Every storage keeps that
  * membership, and earlier releases read it without harm. The member's store id field holds one of these values:
  *
  * <ul>
@@ -24,21 +26,27 @@ public final class StoreMark {
 
     private StoreMark() {}
 
-    public static boolean isMarked(StoredState stored) {
+    public static StoreOrigin read(StoredState stored) {
         NodeId self = stored.identity().node();
-        return !stored.initialMembership().contains(self)
-                || stored.initialMembership().storeOf(self) != 0;
-    }
-
-    /** The id of the history that the store has heard of; 0 if there is none. */
-    public static long evidence(StoredState stored) {
         Membership initial = stored.initialMembership();
-        long value = initial.storeOf(holder(initial, stored.identity().node()));
-        return value == stored.identity().storeId() ? 0 : value;
+        long value = initial.storeOf(holder(initial, self));
+        return new StoreOrigin(
+                !initial.contains(self) || value != 0,
+                value == stored.identity().storeId() ? 0 : value);
     }
 
-    /** The membership with this value for the node. */
-    public static Membership with(Membership initial, NodeId self, long value) {
+    /** The initial membership to store for this origin. */
+    public static Membership write(Membership initial, NodeIdentity self, StoreOrigin origin) {
+        long mark = origin.marked() ? self.storeId() : 0;
+        return with(initial, self.node(), origin.heardOf() != 0 ? origin.heardOf() : mark);
+    }
+
+    /** A stored initial membership without the origin. */
+    public static Membership strip(Membership stored, NodeId self) {
+        return with(stored, self, 0);
+    }
+
+    private static Membership with(Membership initial, NodeId self, long value) {
         NodeId holder = holder(initial, self);
         if (initial.storeOf(holder) == value) {
             return initial;

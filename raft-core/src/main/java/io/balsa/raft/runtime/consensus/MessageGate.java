@@ -72,7 +72,7 @@ public final class MessageGate {
     void receive(Message message, ByteBuffer frame, Cycle cycle) {
         Stamp stamp;
         try {
-            stamp = Stamp.of(frame);
+            stamp = Stamp.of(frame, message);
         } catch (MalformedMessageException e) {
             droppedFrames.onDropped(message.from(), frame.remaining(), e);
             return;

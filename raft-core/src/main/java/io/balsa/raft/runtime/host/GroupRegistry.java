@@ -232,7 +232,7 @@ final class GroupRegistry extends AbstractAgent {
 
     private RaftNode reopen(int id) {
         Membership stored = storage.initialMembership(id).orElseThrow();
-        return start(build(id, StoreMark.with(stored, host.parts().self(), 0)), Levels.BASELINE);
+        return start(build(id, StoreMark.strip(stored, host.parts().self())), Levels.BASELINE);
     }
 
     private HostedGroup build(int id, Membership initial) {

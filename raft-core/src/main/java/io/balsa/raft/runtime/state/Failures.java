@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.state;
 import io.balsa.raft.ApplyFailedException;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.RaftHealth;
+import io.balsa.raft.identity.History;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.request.ApplyFailure;
 import java.util.HashMap;

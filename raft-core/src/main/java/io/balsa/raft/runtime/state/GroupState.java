@@ -3,29 +3,24 @@ package io.balsa.raft.runtime.state;
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.compact.SmallMap;
+import io.balsa.raft.identity.History;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.session.SessionScope;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StoredState;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The feature levels and history as of a log index. The first no-op, activation entries and snapshots all carry this
- * state in the same encoding, which {@code docs/internals/storage-format.md} specifies.
+ * state in the same encoding.
  *
  * @param confirmed false between an activation and the entry that repeats it after its commit. The repetition lets a
  *     node that restarts without a commit index know that the activation is final
- * @param enrolled the members' store ids when library level 2 was activated: those stores may hold data without a
- *     history id. In the first entry, and until the log has a membership entry, the map holds the initial voters'
- *     stores instead (ADR 25)
  * @param initial whether this is the activation, not yet confirmed, by which a cluster's first leader raised the
  *     cluster to the level of {@link LibraryFeature#NEW_CLUSTER_MARK} or above
  * @param policyPaused whether an operator has paused the membership policy; only with
@@ -37,7 +32,7 @@ public record GroupState(
         Levels levels,
         History history,
         boolean confirmed,
-        SortedMap<NodeId, Long> enrolled,
+        KnownStores stores,
         boolean initial,
         boolean policyPaused,
         boolean pinnedFormat,
@@ -46,30 +41,8 @@ public record GroupState(
     public static final GroupState BASELINE =
             new GroupState(Levels.BASELINE, History.NONE, true, Collections.emptySortedMap());
 
-    /**
-     * A fake enrolled id that replaces the flag {@link #PINNED} below library level 3. At those levels a node of an
-     * earlier release may still join. That node would refuse an unknown flag, but ignores an enrolled id that is not a
-     * member (ADR 96).
-     */
-    private static final NodeId PINNED_MARK = NodeId.of(0x7F_43_4F_44_45_43_00_00L);
-
-    /** A fake enrolled id that stands for an empty seat, where the enrolled members are no longer the initial voters. */
-    private static final NodeId WINDOW_MARK = NodeId.of(0x7F_57_49_4E_44_4F_57_00L);
-
-    private static final byte CONFIRMED = 1;
-    private static final byte INITIAL = 2;
-    private static final byte PAUSED = 4;
-    private static final byte PINNED = 8;
-    private static final byte RESTARTED = 16;
-
-    /**
-     * The first byte of the encoding. A release without feature levels stops when it meets a session entry with this
-     * version.
-     */
-    private static final byte VERSION = 2;
-
-    public GroupState(Levels levels, History history, boolean confirmed, SortedMap<NodeId, Long> enrolled) {
-        this(levels, history, confirmed, enrolled, false, false, false, HashEpoch.FIRST);
+    public GroupState(Levels levels, History history, boolean confirmed, SortedMap<NodeId, Long> storeIds) {
+        this(levels, history, confirmed, new KnownStores(storeIds, false), false, false, false, HashEpoch.FIRST);
     }
 
     /**
@@ -97,23 +70,34 @@ public record GroupState(
         return Optional.of(first.keeping(ValueFormat.STABLE, supported.maxLibrary()));
     }
 
-    public GroupState withEnrolled(SortedMap<NodeId, Long> stores) {
-        return new GroupState(levels, history, confirmed, stores, initial, policyPaused, pinnedFormat, hashEpoch);
+    public GroupState withStores(KnownStores known) {
+        return new GroupState(levels, history, confirmed, known, initial, policyPaused, pinnedFormat, hashEpoch);
     }
 
-    /** Whether some member's log may still have an empty seat, which the enrolled map shows as a store id of 0 (ADR 25). */
+    public GroupState withInitialStores(SortedMap<NodeId, Long> storeIds) {
+        return withStores(new KnownStores(storeIds, false));
+    }
+
+    /** The stores that hold the seats until the log has a membership entry; none if an earlier release began the log. */
+    public SortedMap<NodeId, Long> initialStores() {
+        return history.upgraded() ? Collections.emptySortedMap() : stores.ids();
+    }
+
+    /**
+     * The stores that may hold this history's data without its id. There are none below library level 2, where they could make an earlier
+     * release trust another history.
+     */
+    public SortedMap<NodeId, Long> enrolledStores() {
+        return requiresHistoryIds() ? stores.ids() : Collections.emptySortedMap();
+    }
+
+    /** Whether some member's log may still have an empty seat (ADR 25). */
     public boolean recordsOpenWindow() {
-        return enrolled.containsValue(0L);
+        return stores.isWindowOpen();
     }
 
     public GroupState withOpenWindow(boolean open) {
-        SortedMap<NodeId, Long> stores = new TreeMap<>(enrolled);
-        if (open) {
-            stores.put(WINDOW_MARK, 0L);
-        } else {
-            stores.values().removeIf(store -> store == 0);
-        }
-        return withEnrolled(stores);
+        return withStores(stores.withOpenWindow(open));
     }
 
     /** Whether the run holds only commands, with or without sessions, and so leaves the state as it is. */
@@ -123,7 +107,7 @@ public record GroupState(
         }
         ByteBuffer view = run.encoded();
         for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
-            if (run.showPayload(index, view).hasRemaining() && view.get() == VERSION) {
+            if (run.showPayload(index, view).hasRemaining() && view.get() == GroupStateCodec.VERSION) {
                 return false;
             }
         }
@@ -135,7 +119,7 @@ public record GroupState(
             return false;
         }
         ByteBuffer payload = run.payload(index);
-        return payload.hasRemaining() && payload.get(payload.position()) == VERSION;
+        return payload.hasRemaining() && payload.get(payload.position()) == GroupStateCodec.VERSION;
     }
 
     public boolean requiresHistoryIds() {
@@ -147,15 +131,15 @@ public record GroupState(
     }
 
     public GroupState confirm() {
-        return new GroupState(levels, history, true, enrolled, false, policyPaused, pinnedFormat, hashEpoch);
+        return new GroupState(levels, history, true, stores, false, policyPaused, pinnedFormat, hashEpoch);
     }
 
     public GroupState withPolicyPaused(boolean paused) {
-        return new GroupState(levels, history, confirmed, enrolled, initial, paused, pinnedFormat, hashEpoch);
+        return new GroupState(levels, history, confirmed, stores, initial, paused, pinnedFormat, hashEpoch);
     }
 
     public GroupState withHashEpoch(HashEpoch epoch) {
-        return new GroupState(levels, history, confirmed, enrolled, initial, policyPaused, pinnedFormat, epoch);
+        return new GroupState(levels, history, confirmed, stores, initial, policyPaused, pinnedFormat, epoch);
     }
 
     /** The format of the keys and values in the application's data. A raised library level does not change it. */
@@ -173,7 +157,7 @@ public record GroupState(
     public GroupState keeping(ValueFormat format, int commonLibrary) {
         boolean pinned = LibraryFeature.PINNED_VALUE_FORMAT.isActiveAt(commonLibrary)
                 && format != ValueFormat.at(levels.library());
-        return new GroupState(levels, history, confirmed, enrolled, initial, policyPaused, pinned, hashEpoch);
+        return new GroupState(levels, history, confirmed, stores, initial, policyPaused, pinned, hashEpoch);
     }
 
     /**
@@ -183,7 +167,7 @@ public record GroupState(
     public GroupState byFirstLeader(GroupState current) {
         boolean crosses = !LibraryFeature.NEW_CLUSTER_MARK.isActiveAt(current.levels.library())
                 && LibraryFeature.NEW_CLUSTER_MARK.isActiveAt(levels.library());
-        return new GroupState(levels, history, confirmed, enrolled, crosses, policyPaused, pinnedFormat, hashEpoch);
+        return new GroupState(levels, history, confirmed, stores, crosses, policyPaused, pinnedFormat, hashEpoch);
     }
 
     /** Whether the entry at {@code index}, which holds this state, shows that no earlier release has ever run the cluster. */
@@ -200,7 +184,7 @@ public record GroupState(
     public Optional<GroupState> after(EntryRun run, long index, long previousTerm) {
         if (isActivation(run, index)) {
             GroupState next = decode(run.payload(index));
-            return Optional.of(next.enrolled.equals(enrolled) ? next.withEnrolled(enrolled) : next); // keeps one copy
+            return Optional.of(next.stores.equals(stores) ? next.withStores(stores) : next); // keeps one copy
         }
         if (run.kind() == EntryKind.NO_OP && run.payload(index).hasRemaining()) {
             GroupState first = decode(run.payload(index));
@@ -210,65 +194,17 @@ public record GroupState(
         if (run.kind() == EntryKind.MEMBERSHIP && run.term() > previousTerm && history.exists()) {
             History fork = history.forkAt(new LogPosition(index, run.term()), previousTerm, run.copyOfPayload(index));
             return Optional.of(
-                    new GroupState(levels, fork, true, enrolled, false, policyPaused, pinnedFormat, hashEpoch));
+                    new GroupState(levels, fork, true, stores, false, policyPaused, pinnedFormat, hashEpoch));
         }
         return Optional.empty();
     }
 
     public byte[] encode() {
-        SortedMap<NodeId, Long> members = new TreeMap<>(enrolled);
-        int flags = (initial ? INITIAL : confirmed ? CONFIRMED : 0) | (policyPaused ? PAUSED : 0);
-        if (pinnedFormat && valueFormat() == ValueFormat.STABLE) {
-            members.put(PINNED_MARK, 0L);
-        } else if (pinnedFormat) {
-            flags |= PINNED;
-        }
-        flags |= hashEpoch.isRestarted() ? RESTARTED : 0;
-        int epochBytes = hashEpoch.isRestarted() ? HashEpoch.BYTES : 0;
-        ByteBuffer out = ByteBuffer.allocate(
-                2 + 3 * Integer.BYTES + history.sizeBytes() + members.size() * 2 * Long.BYTES + epochBytes);
-        out.put(VERSION).put((byte) flags).putInt(levels.library()).putInt(levels.application());
-        history.writeTo(out);
-        out.putInt(members.size());
-        members.forEach((id, store) -> out.putLong(id.value()).putLong(store));
-        if (hashEpoch.isRestarted()) {
-            hashEpoch.writeTo(out);
-        }
-        return out.array();
+        return GroupStateCodec.encode(this);
     }
 
     /** Throws {@link IllegalArgumentException} unless the bytes are exactly what {@link #encode} writes. */
     public static GroupState decode(ByteBuffer bytes) {
-        ByteBuffer in = bytes.slice();
-        try {
-            byte version = in.get();
-            byte flags = in.get();
-            int stage = flags & ~(PAUSED | PINNED | RESTARTED);
-            Levels levels = new Levels(in.getInt(), in.getInt());
-            History history = History.readFrom(in);
-            SortedMap<NodeId, Long> enrolled = new TreeMap<>();
-            for (int left = in.getInt(); left > 0; left--) {
-                enrolled.put(NodeId.of(in.getLong()), in.getLong());
-            }
-            // A leader of an earlier release may carry PINNED_MARK over to level 3, where the mark means nothing.
-            boolean marked =
-                    ValueFormat.at(levels.library()) == ValueFormat.ORIGINAL && enrolled.remove(PINNED_MARK) != null;
-            GroupState state = new GroupState(
-                    levels,
-                    history,
-                    stage == CONFIRMED,
-                    SmallMap.copyOf(enrolled),
-                    stage == INITIAL,
-                    (flags & PAUSED) != 0,
-                    marked || (flags & PINNED) != 0,
-                    (flags & RESTARTED) == 0 ? HashEpoch.FIRST : HashEpoch.readFrom(in));
-            if (!ByteBuffer.wrap(state.encode()).equals(bytes)) {
-                throw new IllegalArgumentException("unknown encoding of feature levels, version " + version);
-            }
-            return state;
-        } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException(
-                    "unknown encoding of feature levels, " + bytes.remaining() + " bytes", e);
-        }
+        return GroupStateCodec.decode(bytes);
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.state;
 
+import io.balsa.raft.identity.History;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.core.Readiness;
+import io.balsa.raft.identity.History;
 import io.balsa.raft.message.MalformedMessageException;
-import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.storage.LogPosition;
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -25,7 +25,7 @@ final class StampTest {
             long history = random.nextLong(1, 3);
             Levels levels = randomLevels();
 
-            boolean matched = Stamp.matches(frame, history, Stamp.packed(levels));
+            boolean matched = StampCodec.matches(frame, history, StampCodec.packed(levels));
 
             assertThat(matched).as("frame %d", i).isEqualTo(decodesTo(frame, history, levels));
             matches += matched ? 1 : 0;

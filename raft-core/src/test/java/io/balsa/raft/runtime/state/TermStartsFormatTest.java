@@ -7,6 +7,7 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.identity.History;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.SnapshotBytes;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.identity.History;
 import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.session.SessionLimits;

@@ -148,7 +148,7 @@ final class ElectionRules {
                     grantable.remove(0);
                 }
             }
-        } else if (message instanceof RequestVote request && !request.transfer()) {
+        } else if (message instanceof RequestVote request && !request.isRequested()) {
             boolean bound = eligibility.isBoundByLease(core);
             mustKeepTerm =
                     request.term() > core.currentTerm() && (bound || (limits.checkQuorum() && hasLiveLeader(core)));

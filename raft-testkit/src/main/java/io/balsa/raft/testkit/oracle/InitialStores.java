@@ -17,7 +17,7 @@ public final class InitialStores {
 
     /** The initial membership that a node uses, which lacks the mark that its storage keeps there. */
     public static Membership initialMembershipOf(StoredState stored) {
-        return StoreMark.with(stored.initialMembership(), stored.identity().node(), 0);
+        return StoreMark.strip(stored.initialMembership(), stored.identity().node());
     }
 
     /** The stores that the first entry names, if the run begins with it. */
@@ -25,7 +25,7 @@ public final class InitialStores {
         boolean names = run.firstIndex() == 1
                 && run.kind() == EntryKind.NO_OP
                 && run.payload(1).hasRemaining();
-        return names ? GroupState.decode(run.payload(1)).enrolled() : Map.of();
+        return names ? GroupState.decode(run.payload(1)).initialStores() : Map.of();
     }
 
     void onFirstEntry(long hash, EntryRun run) {

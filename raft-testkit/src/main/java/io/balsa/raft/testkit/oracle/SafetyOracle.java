@@ -173,7 +173,7 @@ public final class SafetyOracle implements ServerEvents {
         StoreView before = view.store();
         boolean hadStarted = view.hasStarted;
         view.initialMembership = InitialStores.initialMembershipOf(stored);
-        view.isMarked = StoreMark.isMarked(stored);
+        view.isMarked = StoreMark.read(stored).marked();
         new StartRules(view, committedLog, knownEntries, stored, entries).start();
         view.acknowledged.onStart();
         adoptLatestMembership(view);
@@ -553,7 +553,7 @@ public final class SafetyOracle implements ServerEvents {
         if (message instanceof TimeoutNow) {
             transfers.add(new Transfer(message.term(), message.to()));
         } else if (message instanceof RequestVote request
-                && request.transfer()
+                && request.isRequested()
                 && !transfers.contains(new Transfer(request.term() - 1, request.from()))) {
             throw new Violation("L4", request + ", but no leader of the previous term sent it TimeoutNow");
         }

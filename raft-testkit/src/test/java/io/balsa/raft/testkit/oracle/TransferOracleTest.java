@@ -68,7 +68,7 @@ class TransferOracleTest {
             requestTransfer();
             sendTimeoutNow(N2);
             cluster.step(N2).votes(2, N2).role(RaftRole.CANDIDATE).runAndSync();
-            cluster.oracle.onSent(new RequestVote(2, N2, N3, END, /* transfer= */ true));
+            cluster.oracle.onSent(new RequestVote(2, N2, N3, END, RequestVote.Cause.TRANSFER));
             cluster.step(N3).votes(2, N2).role(RaftRole.FOLLOWER).runAndSync();
             cluster.step(N2).leads().appends(noOp(3, 2)).runWithoutSync();
 
@@ -132,8 +132,9 @@ class TransferOracleTest {
 
             assertViolates(
                     "L4",
-                    () -> cluster.oracle.onSent(new RequestVote(2, N3, N1, LogPosition.ZERO, /* transfer= */ true)));
-            cluster.oracle.onSent(new RequestVote(2, N3, N1, LogPosition.ZERO, /* transfer= */ false));
+                    () -> cluster.oracle.onSent(
+                            new RequestVote(2, N3, N1, LogPosition.ZERO, RequestVote.Cause.TRANSFER)));
+            cluster.oracle.onSent(new RequestVote(2, N3, N1, LogPosition.ZERO, RequestVote.Cause.TIMEOUT));
         }
 
         @Test

@@ -48,6 +48,7 @@ import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.host.HostTargets;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.HashSpan;
+import io.balsa.raft.runtime.state.HistoryCodec;
 import io.balsa.raft.runtime.state.TimeEntry;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -156,7 +157,7 @@ final class PeerTargets {
         return Stream.of(
                 new PreVote(2, ONE, TWO, POSITION),
                 new PreVoteReply(2, ONE, TWO, 3, true, 0),
-                new RequestVote(2, ONE, TWO, POSITION, false),
+                new RequestVote(2, ONE, TWO, POSITION),
                 new RequestVoteReply(2, ONE, TWO, true, 77, 0),
                 new AppendEntries(2, ONE, TWO, LogPosition.ZERO, Samples.runs(), 1),
                 new AppendEntriesAccepted(2, ONE, TWO, 9, 77),
@@ -186,7 +187,7 @@ final class PeerTargets {
     /** Has only the fields of the first release with stamps, to which the search appends the later ones. */
     private static Stamp stamp() {
         ByteBuffer out = ByteBuffer.allocate(256).put(MessageCodec.STAMPED).put((byte) 0);
-        Samples.HISTORY.writeTo(out);
+        HistoryCodec.write(Samples.HISTORY, out);
         out.put((byte) 1)
                 .putInt(2)
                 .putInt(1)

@@ -6,6 +6,8 @@ import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.compact.SmallSet;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.identity.History;
+import io.balsa.raft.identity.Report;
 import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.message.Message;
@@ -17,7 +19,6 @@ import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.consensus.MessageFilter;
 import io.balsa.raft.runtime.consensus.Stamp;
-import io.balsa.raft.runtime.state.History;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -106,14 +107,9 @@ public final class BootstrapGuard implements MessageFilter {
         return requested || isRequestedElection(message);
     }
 
-    /**
-     * Whether the message is the vote request of an operator's bootstrap. Such a request has the transfer flag and an
-     * empty log. A real transfer needs a leader, so its candidate's log is never empty.
-     */
+    /** Whether the message is the vote request of an operator's bootstrap. */
     static boolean isRequestedElection(Message message) {
-        return message instanceof RequestVote request
-                && request.transfer()
-                && request.last().index() == 0;
+        return message instanceof RequestVote request && request.cause() == RequestVote.Cause.BOOTSTRAP;
     }
 
     /** The id of the history that the operator has given up; 0 if none. Called by any thread. */
@@ -152,7 +148,9 @@ public final class BootstrapGuard implements MessageFilter {
             return;
         }
         if (isRequestedElection(message)) {
-            evidence.dismiss(peer.heardOf());
+            if (peer.report() instanceof Report.GivenUp givenUp) {
+                evidence.dismiss(givenUp.historyId());
+            }
             requested |= !evidence.exists();
         }
         observe(message.from(), peer);

@@ -1,9 +1,10 @@
 package io.balsa.raft.runtime.feature.history;
 
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.identity.History;
+import io.balsa.raft.identity.StoreOrigin;
 import io.balsa.raft.runtime.consensus.Stamp;
-import io.balsa.raft.runtime.state.History;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Evidence {
 
-    private final LongConsumer store;
+    private final Consumer<StoreOrigin> store;
     private long historyId; // the id of the history that this node has heard of; 0 if none
     private long storedId;
     private long dismissedId; // the id of a history that an operator has given up
@@ -21,13 +22,10 @@ public final class Evidence {
     // history.
     private @Nullable NodeId survivor;
 
-    /**
-     * @param store queues the write of a history id, or of 0 to erase the stored id. The write precedes this node's
-     *     later votes
-     */
-    public Evidence(long storedId, LongConsumer store) {
+    /** @param store queues the write of a changed origin. The write precedes this node's later votes */
+    public Evidence(StoreOrigin stored, Consumer<StoreOrigin> store) {
         this.store = store;
-        this.storedId = storedId;
+        storedId = stored.heardOf();
         historyId = storedId;
     }
 
@@ -87,7 +85,7 @@ public final class Evidence {
     void save() {
         if (storedId != historyId) {
             storedId = historyId;
-            store.accept(historyId);
+            store.accept(new StoreOrigin(true, historyId));
         }
     }
 

@@ -31,6 +31,6 @@ public record FirstEntries(Optional<GroupState> state, NodeIdentity self, Set<No
             stores.put(voter, voter.equals(self.node()) ? self.storeId() : heard.getOrDefault(voter, 0L));
         }
         SortedMap<NodeId, Long> named = Collections.unmodifiableSortedMap(stores);
-        return new Bootstrapping.FirstEntry(state.get().withEnrolled(named).encode(), named);
+        return new Bootstrapping.FirstEntry(state.get().withInitialStores(named).encode(), named);
     }
 }

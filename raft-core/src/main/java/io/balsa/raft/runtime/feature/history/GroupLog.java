@@ -67,7 +67,7 @@ public final class GroupLog {
             committed = read(stored.snapshot().get());
             committedIndex = last.index();
         }
-        initialStores = initialStoresOf(committed);
+        initialStores = committed.initialStores();
         while (last.index() < stored.last().index()) {
             List<EntryRun> runs = storage.read(last.index() + 1, stored.last().index(), SCAN_BYTES);
             if (runs.isEmpty()) {
@@ -107,10 +107,6 @@ public final class GroupLog {
      */
     public SortedMap<NodeId, Long> initialStores() {
         return initialStores;
-    }
-
-    private static SortedMap<NodeId, Long> initialStoresOf(GroupState state) {
-        return state.history().upgraded() ? Collections.emptySortedMap() : state.enrolled();
     }
 
     /** The committed library level, given a commit index that no Ready has reported yet. */
@@ -158,7 +154,7 @@ public final class GroupLog {
             pending.clear();
             committed = Objects.requireNonNull(receivedSnapshots.get(snapshot.index()), "installed but not received");
             committedIndex = snapshot.index();
-            initialStores = initialStoresOf(committed);
+            initialStores = committed.initialStores();
         });
         for (int i = 0; i < ready.entries().size(); i++) {
             EntryRun run = ready.entries().get(i);
@@ -181,7 +177,7 @@ public final class GroupLog {
             }
         }
         if (run.firstIndex() == 1) {
-            initialStores = initialStoresOf(pending.getOrDefault(1L, committed));
+            initialStores = pending.getOrDefault(1L, committed).initialStores();
         }
         if (run.kind() == EntryKind.NO_OP && run.payload(run.firstIndex()).hasRemaining()) {
             holdingTerm = run.term();

@@ -11,11 +11,14 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Readiness;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.identity.Report;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.HistoryMessage;
 import io.balsa.raft.message.HistoryRefusal;
+import io.balsa.raft.message.LeaderProbe;
+import io.balsa.raft.message.LeaderReply;
 import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.message.Message;
@@ -32,6 +35,7 @@ import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.consensus.InputObserver;
 import io.balsa.raft.runtime.consensus.MessageFilter;
 import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.runtime.consensus.StampCodec;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.storage.LogPosition;
@@ -229,13 +233,16 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         View now = view;
         if (BootstrapGuard.isRequestedElection(message) && bootstrap.lostHistory() != 0) {
             return stamp(now, message.to())
-                    .withHeardOf(bootstrap.lostHistory())
+                    .with(new Report.GivenUp(bootstrap.lostHistory()))
                     .encode()
                     .array();
         }
         byte[] stamp = sharedStamp(now, message.to());
         return isVote(message) && stamp.length > 0
-                ? stamp(now, message.to()).forVote(lastWhenAsked).encode().array()
+                ? stamp(now, message.to())
+                        .with(new Report.Vote(lastWhenAsked))
+                        .encode()
+                        .array()
                 : stamp;
     }
 
@@ -296,9 +303,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     }
 
     private Stamp stamp(View now, NodeId peer) {
-        // Below library level 2, the enrolled map holds only the initial stores. Those are not sent, because they must
-        // not make an earlier release trust another history.
-        long enrolled = now.latest.requiresHistoryIds() ? now.latest.enrolled().getOrDefault(peer, 0L) : 0;
+        long enrolled = now.latest.enrolledStores().getOrDefault(peer, 0L);
         return new Stamp(
                 now.latest.history(), now.established, now.committed, supported, storeId, enrolled, now.readiness);
     }
@@ -307,7 +312,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     public boolean isSteady() {
         GroupState committed = log.committed();
         steadyHistory = committed.history().id();
-        steadyLevels = Stamp.packed(committed.levels());
+        steadyLevels = StampCodec.packed(committed.levels());
         boolean steady = !log.hasPending()
                 && log.isEstablished()
                 && committed.requiresHistoryIds()
@@ -321,7 +326,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
 
     /** Whether the frame's stamp has the history and levels at which this gate was steady. Allocates nothing. */
     public boolean sharesHistory(ByteBuffer frame) {
-        return Stamp.matches(frame, steadyHistory, steadyLevels);
+        return StampCodec.matches(frame, steadyHistory, steadyLevels);
     }
 
     /**
@@ -350,6 +355,10 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     private boolean judge(Stamp peer, Message message) {
         if (message instanceof LevelProbe probe) {
             answer(probe);
+            return false;
+        }
+        if (message instanceof LeaderProbe) {
+            sendStamped(new LeaderReply(core.self(), message.from(), hasLiveLeader()));
             return false;
         }
         Link link = link(message.from());
@@ -398,13 +407,11 @@ public final class HistoryGate implements MessageFilter, InputObserver {
      * confirm the sender's seat. A node under repair adds neither, because it has forgotten entries.
      */
     private void answer(LevelProbe probe) {
-        boolean reportsLeader = probe.nonce() == LevelProbe.ASKS_FOR_LEADER && hasLiveLeader();
-        Message reply =
-                new LevelReply(core.self(), probe.from(), reportsLeader ? LevelReply.HAS_LEADER : probe.nonce());
+        Message reply = new LevelReply(core.self(), probe.from(), probe.nonce());
         Stamp stamp = stamp(probe.from());
         if (probe.nonce() != LevelProbe.NO_SURVEY && !core.isUnderRepair()) {
             if (core.lastIndex() == 0 && core.membership().contains(core.self())) {
-                stamp = stamp.withInitialMembers(core.membership());
+                stamp = stamp.with(Report.EmptyMember.of(core.membership()));
             } else if (seat.confirms(probe)) {
                 stamp = seat.confirmation(stamp, lastPosition());
             }
@@ -446,7 +453,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         if (message instanceof RequestVote) {
             lastWhenAsked = lastPosition();
         }
-        return !isVote(message) || lastPosition().isAtLeastAsUpToDateAs(peer.voterLast());
+        return !(peer.report() instanceof Report.Vote vote) || lastPosition().isAtLeastAsUpToDateAs(vote.last());
     }
 
     private LogPosition lastPosition() {
@@ -533,6 +540,10 @@ public final class HistoryGate implements MessageFilter, InputObserver {
 
     void probe(NodeId peer, long nonce) {
         send(peer, MessageCodec.encode(new LevelProbe(core.self(), peer, nonce)));
+    }
+
+    void askForLeader(NodeId peer) {
+        send(peer, MessageCodec.encode(new LeaderProbe(core.self(), peer)));
     }
 
     private void sendNotice(Link link, Message notice) {

@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.feature.history;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.identity.History;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.ForwardedResult;
 import io.balsa.raft.message.Heartbeat;
@@ -14,7 +15,6 @@ import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.StateDiverged;
 import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.runtime.consensus.Stamp;
-import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.storage.LogPosition;
 import java.util.Set;
 
@@ -123,9 +123,7 @@ final class HistoryRules {
     private Verdict judgeAgainst(History own, Stamp peer) {
         boolean mayCatchUp = !peer.established()
                 || own.forkFrom(peer.history()).isPresent()
-                || (!peer.requiresHistoryIds()
-                        && log.latest().requiresHistoryIds()
-                        && log.latest().enrolled().containsValue(peer.storeId()));
+                || (!peer.requiresHistoryIds() && log.latest().enrolledStores().containsValue(peer.storeId()));
         return mayCatchUp ? Verdict.BEHIND : Verdict.FOREIGN;
     }
 

@@ -5,11 +5,11 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.identity.History;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.GroupState;
-import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.runtime.state.ValueFormat;
 import java.util.List;
 import java.util.Optional;
@@ -132,10 +132,16 @@ public final class LevelSurvey {
         // Keep the initial stores until a membership entry repeats them, because until then a snapshot can get them
         // only from this state.
         if (current.requiresHistoryIds()
-                || (core.membershipIndex() == 0 && !current.enrolled().isEmpty())) {
-            return new GroupState(levels, current.history(), false, current.enrolled())
-                    .withPolicyPaused(current.policyPaused())
-                    .withHashEpoch(current.hashEpoch());
+                || (core.membershipIndex() == 0 && !current.stores().ids().isEmpty())) {
+            return new GroupState(
+                    levels,
+                    current.history(),
+                    false,
+                    current.stores(),
+                    false,
+                    current.policyPaused(),
+                    false,
+                    current.hashEpoch());
         }
         History history = current.history().exists() ? current.history() : adoptOrCreateHistory();
         SortedMap<NodeId, Long> enrolled = new TreeMap<>();

@@ -7,9 +7,10 @@ import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.identity.History;
+import io.balsa.raft.identity.Report;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.consensus.Stamp;
-import io.balsa.raft.runtime.state.History;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -125,12 +126,11 @@ public final class RequestedBootstrap {
      * do not report their list.
      */
     private List<List<NodeId>> byMemberList(LevelSurvey survey) {
-        Map<Long, List<NodeId>> nodes = new LinkedHashMap<>();
-        nodes.put(Stamp.hashOf(core.membership()), new ArrayList<>(List.of(core.self())));
+        Map<Report.EmptyMember, List<NodeId>> nodes = new LinkedHashMap<>();
+        nodes.put(Report.EmptyMember.of(core.membership()), new ArrayList<>(List.of(core.self())));
         survey.replies().forEach((id, stamp) -> {
-            if (stamp.initialMembers() != 0) {
-                nodes.computeIfAbsent(stamp.initialMembers(), hash -> new ArrayList<>())
-                        .add(id);
+            if (stamp.report() instanceof Report.EmptyMember member) {
+                nodes.computeIfAbsent(member, list -> new ArrayList<>()).add(id);
             }
         });
         return nodes.values().stream()

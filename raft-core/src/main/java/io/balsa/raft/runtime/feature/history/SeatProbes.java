@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.identity.Report;
 import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.runtime.consensus.Stamp;
@@ -81,7 +82,8 @@ final class SeatProbes {
 
     /** The stamp with which this node confirms a seat. Its evidence shows that this node's log is a copy. */
     Stamp confirmation(Stamp own, LogPosition last) {
-        return carriesEvidence(own) ? own.forVote(last).withHeardOf(evidence.historyId()) : own.forVote(last);
+        return (carriesEvidence(own) ? own.withHeardOf(evidence.historyId()) : own)
+                .with(new Report.SeatConfirmation(last));
     }
 
     /** A node that joined later may also have been started with a list that includes it, so the first entry must agree. */
@@ -95,17 +97,17 @@ final class SeatProbes {
      * no store, so its reply always confirms. A peer in another fork cannot confirm, because a forced membership empties the seats.
      */
     Optional<Input> confirmationIn(LevelReply reply, Stamp peer) {
-        boolean confirms = peer.initialMembers() != 0 || !peer.voterLast().equals(LogPosition.ZERO);
+        LogPosition last = peer.report() instanceof Report.SeatConfirmation seat ? seat.last() : LogPosition.ZERO;
+        boolean confirms = last.index() > 0 || peer.report() instanceof Report.EmptyMember;
         boolean isOtherFork = !peer.history().forks().isEmpty()
                 && peer.history().id() != log.latest().history().id();
         if (reply.nonce() != nonce || !confirms || isOtherFork) {
             return Optional.empty();
         }
         if (mayConfirm(reply.from())) {
-            logEnds.put(reply.from(), peer.voterLast());
+            logEnds.put(reply.from(), last);
         }
-        return Optional.of(
-                new Input.SeatConfirmed(reply.from(), peer.storeId(), peer.voterLast(), eitherIsOriginal(peer)));
+        return Optional.of(new Input.SeatConfirmed(reply.from(), peer.storeId(), last, eitherIsOriginal(peer)));
     }
 
     /**
@@ -113,7 +115,8 @@ final class SeatProbes {
      * known to be committed.
      */
     private boolean eitherIsOriginal(Stamp peer) {
-        return !evidence.exists() || (peer.voterLast().index() > 0 && carriesEvidence(peer) && peer.heardOf() == 0);
+        return !evidence.exists()
+                || (peer.report() instanceof Report.SeatConfirmation && carriesEvidence(peer) && peer.heardOf() == 0);
     }
 
     /** A stamp with forks has no space for the evidence. */

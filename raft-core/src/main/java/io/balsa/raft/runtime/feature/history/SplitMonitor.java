@@ -7,8 +7,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.message.LevelProbe;
-import io.balsa.raft.message.LevelReply;
+import io.balsa.raft.message.LeaderReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.NodeParts;
@@ -72,17 +71,16 @@ public final class SplitMonitor implements Duty, MessageFilter {
             nextProbeNanos = cycle.nowNanos() + timeoutNanos;
             parts.initialMembership().members().keySet().stream()
                     .filter(id -> !core.membership().contains(id))
-                    .forEach(id -> gate.probe(id, LevelProbe.ASKS_FOR_LEADER));
+                    .forEach(id -> gate.askForLeader(id));
         }
     }
 
     @Override
     public boolean admits(Message message, Stamp peer, Cycle cycle) {
-        if (message instanceof LevelReply reply
-                && (reply.nonce() == LevelProbe.ASKS_FOR_LEADER || reply.nonce() == LevelReply.HAS_LEADER)) {
+        if (message instanceof LeaderReply reply) {
             // A new member replays the parent history under this leader.
             if (!core.membership().contains(reply.from())) {
-                observe(reply.from(), peer, reply.nonce() == LevelReply.HAS_LEADER);
+                observe(reply.from(), peer, reply.hasLeader());
             }
             return false;
         }

@@ -11,11 +11,16 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.core.Bootstrapping;
 import io.balsa.raft.core.Readiness;
+import io.balsa.raft.identity.History;
+import io.balsa.raft.identity.Report;
+import io.balsa.raft.identity.StoreOrigin;
+import io.balsa.raft.message.LevelProbe;
+import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.message.MalformedMessageException;
+import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.runtime.agent.StoreMark;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.GroupState;
-import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.runtime.state.ResultHashes;
@@ -59,7 +64,8 @@ final class GroupFormatTest {
 
     @Test
     void aPauseKeepsItsBytesAndOutlastsAnActivation() {
-        GroupState paused = new GroupState(new Levels(3, 3), HISTORY, true, STATE.enrolled()).withPolicyPaused(true);
+        GroupState paused =
+                new GroupState(new Levels(3, 3), HISTORY, true, STATE.enrolledStores()).withPolicyPaused(true);
         String hex = "0205" + "00000003" + STATE_HEX.substring(12);
 
         assertThat(HexFormat.of().formatHex(paused.encode())).isEqualTo(hex);
@@ -85,8 +91,8 @@ final class GroupFormatTest {
 
     @Test
     void anUpgradedClusterFlagsItsOriginalFormat() {
-        GroupState pinned =
-                new GroupState(new Levels(4, 3), HISTORY, true, STATE.enrolled()).keeping(ValueFormat.ORIGINAL, 4);
+        GroupState pinned = new GroupState(new Levels(4, 3), HISTORY, true, STATE.enrolledStores())
+                .keeping(ValueFormat.ORIGINAL, 4);
         String hex = "0209" + "0000000400000003" + HISTORY_HEX + "00000001" + "00000000000000080000000000000009";
 
         assertThat(HexFormat.of().formatHex(pinned.encode())).isEqualTo(hex);
@@ -108,15 +114,15 @@ final class GroupFormatTest {
     })
     void anActivationKeepsTheFormatUnlessAnEarlierReleaseWouldWriteAnother(
             ValueFormat before, int level, int commonLevel, ValueFormat after) {
-        GroupState activation = new GroupState(new Levels(level, 2), HISTORY, false, STATE.enrolled());
+        GroupState activation = new GroupState(new Levels(level, 2), HISTORY, false, STATE.enrolledStores());
 
         assertThat(activation.keeping(before, commonLevel).valueFormat()).isEqualTo(after);
     }
 
     @Test
     void onlyTheFirstLeadersStepToLevelThreeIsMarkedAsInitial() {
-        GroupState three = new GroupState(new Levels(3, 3), HISTORY, false, STATE.enrolled());
-        GroupState two = new GroupState(STATE.levels(), HISTORY, false, STATE.enrolled());
+        GroupState three = new GroupState(new Levels(3, 3), HISTORY, false, STATE.enrolledStores());
+        GroupState two = new GroupState(STATE.levels(), HISTORY, false, STATE.enrolledStores());
         String hex = "0202" + "00000003" + STATE_HEX.substring(12);
 
         assertThat(HexFormat.of().formatHex(three.byFirstLeader(STATE).encode()))
@@ -185,9 +191,26 @@ final class GroupFormatTest {
     }
 
     @Test
+    void theMessageDecidesWhatTheOptionalFieldsMean() {
+        NodeId to = NodeId.of(2);
+        Stamp vote = voteStamp(History.NONE, new LogPosition(9, 4));
+        Stamp plain = vote.with(Report.NONE);
+        Stamp despite = plain.with(new Report.GivenUp(7));
+
+        assertThat(Stamp.of(vote.encode(), new LevelReply(SELF.node(), to, LevelProbe.nonceOf(1)))
+                        .report())
+                .isEqualTo(new Report.SeatConfirmation(new LogPosition(9, 4)));
+        assertThat(despite.encode()).isEqualTo(plain.withHeardOf(7).encode());
+        assertThat(Stamp.of(
+                        despite.encode(),
+                        new RequestVote(1, SELF.node(), to, LogPosition.ZERO, RequestVote.Cause.BOOTSTRAP)))
+                .isEqualTo(despite);
+    }
+
+    @Test
     void anEmptyMembersReplyToASurveyEndsWithTheHashOfItsMembers() {
         Stamp stamp = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 10, 11, Readiness.READY)
-                .withInitialMembers(Membership.of(List.of(Member.of(1, "a")), List.of(Member.of(2, "b"))));
+                .with(Report.EmptyMember.of(Membership.of(List.of(Member.of(1, "a")), List.of(Member.of(2, "b")))));
 
         assertThat(HexFormat.of().formatHex(stamp.encode().array()))
                 .startsWith("534c")
@@ -207,7 +230,7 @@ final class GroupFormatTest {
                 new FirstEntries(Optional.of(state), SELF, voters).naming(Map.of(NodeId.of(2), 11L));
 
         assertThat(HexFormat.of().formatHex(entry.payload())).isEqualTo(hex);
-        assertThat(GroupState.decode(bytes(hex)).enrolled())
+        assertThat(GroupState.decode(bytes(hex)).initialStores())
                 .isEqualTo(Map.of(NodeId.of(1), 10L, NodeId.of(2), 11L, NodeId.of(3), 0L));
     }
 
@@ -237,9 +260,9 @@ final class GroupFormatTest {
         StoredState stored =
                 StoredState.empty(SELF, Membership.decode(bytes(hex).array()));
 
-        assertThat(StoreMark.isMarked(stored)).isEqualTo(marked);
-        assertThat(StoreMark.evidence(stored)).isEqualTo(evidence);
-        assertThat(StoreMark.with(initial, SELF.node(), Long.parseLong(mark, 16))
+        assertThat(StoreMark.read(stored).marked()).isEqualTo(marked);
+        assertThat(StoreMark.read(stored).heardOf()).isEqualTo(evidence);
+        assertThat(StoreMark.write(initial, SELF, new StoreOrigin(marked, evidence))
                         .encode())
                 .isEqualTo(bytes(hex).array());
     }
@@ -249,16 +272,16 @@ final class GroupFormatTest {
         Membership contacts = Membership.ofVoters(List.of(Member.of(2, "b")));
         String hex = "02" + "00000001" + "0000000000000002" + "0100" + "0000000000000077" + "000162";
 
-        Membership marked = StoreMark.with(contacts, SELF.node(), 0x77);
+        Membership marked = StoreMark.write(contacts, SELF, new StoreOrigin(true, 0x77));
 
         assertThat(marked.encode()).isEqualTo(bytes(hex).array());
-        assertThat(StoreMark.evidence(StoredState.empty(SELF, marked))).isEqualTo(0x77);
-        assertThat(StoreMark.with(marked, SELF.node(), 0)).isEqualTo(contacts);
+        assertThat(StoreMark.read(StoredState.empty(SELF, marked)).heardOf()).isEqualTo(0x77);
+        assertThat(StoreMark.strip(marked, SELF.node())).isEqualTo(contacts);
     }
 
     private static Stamp voteStamp(History history, LogPosition last) {
         return new Stamp(history, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY)
-                .forVote(last);
+                .with(new Report.Vote(last));
     }
 
     @Test

@@ -6,9 +6,9 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.core.Readiness;
+import io.balsa.raft.identity.History;
 import io.balsa.raft.message.Greeting;
 import io.balsa.raft.runtime.consensus.Stamp;
-import io.balsa.raft.runtime.state.History;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

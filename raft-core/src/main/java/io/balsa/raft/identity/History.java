@@ -1,7 +1,6 @@
-package io.balsa.raft.runtime.state;
+package io.balsa.raft.identity;
 
 import io.balsa.raft.storage.LogPosition;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -18,8 +17,8 @@ public record History(long id, boolean upgraded, List<Fork> forks) {
 
     public static final History NONE = new History(0, false, List.of());
 
-    private static final int MAX_FORKS = 8;
-    private static final int FORK_BYTES = 3 * Long.BYTES;
+    public static final int MAX_FORKS = 8;
+
     private static final long FNV_PRIME = 0x100000001B3L;
 
     /** A forced membership that branched off the history {@code parent} after the entry {@code shared}. */
@@ -53,36 +52,6 @@ public record History(long id, boolean upgraded, List<Fork> forks) {
                 .filter(fork -> fork.parent == other.id)
                 .map(Fork::shared)
                 .findFirst();
-    }
-
-    public int sizeBytes() {
-        return Long.BYTES + 2 + forks.size() * FORK_BYTES;
-    }
-
-    /** The size of the encoding that starts at this position. */
-    public static int sizeAt(ByteBuffer in, int position) {
-        return NONE.sizeBytes() + Byte.toUnsignedInt(in.get(position + Long.BYTES + 1)) * FORK_BYTES;
-    }
-
-    public void writeTo(ByteBuffer out) {
-        out.putLong(id).put((byte) (upgraded ? 1 : 0)).put((byte) forks.size());
-        for (Fork fork : forks) {
-            out.putLong(fork.parent).putLong(fork.shared.index()).putLong(fork.shared.term());
-        }
-    }
-
-    public static History readFrom(ByteBuffer in) {
-        long id = in.getLong();
-        boolean upgraded = in.get() != 0;
-        int count = Byte.toUnsignedInt(in.get());
-        if (count > MAX_FORKS) {
-            throw new IllegalArgumentException("a history lists " + count + " forks");
-        }
-        List<Fork> forks = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            forks.add(new Fork(in.getLong(), new LogPosition(in.getLong(), in.getLong())));
-        }
-        return new History(id, upgraded, List.copyOf(forks));
     }
 
     @Override

@@ -1,0 +1,3 @@
+/** The rules for lost disks. */
+@org.jspecify.annotations.NullMarked
+package io.balsa.raft.identity;
