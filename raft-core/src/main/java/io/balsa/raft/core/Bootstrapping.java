@@ -7,9 +7,7 @@ import java.util.SortedMap;
 /**
  * How a server takes part in the start of a log (ADR 25).
  *
- * @param marked whether the store is known to have been created empty. It may replace a lost store, so with entries it
- *     campaigns only once its log names it, or its seat is confirmed. Stores that earlier releases created as
- *     initial members are not marked
+ * @param marked see {@link io.balsa.raft.identity.StoreOrigin#marked}
  * @param automatic whether the server campaigns by itself while its log is empty
  * @param firstEntry what the server appends first if it leads with an empty log, until {@link Input.FirstEntryChosen}
  */

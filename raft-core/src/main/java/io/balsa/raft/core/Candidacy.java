@@ -2,13 +2,14 @@ package io.balsa.raft.core;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.identity.Seats;
 import io.balsa.raft.message.RequestVote;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether and when this server may campaign, and when a lease forbids it to vote.
+ * Decides whether and when this server may campaign, and when a lease forbids it to vote. {@link Seats} has the rules for lost disks.
  *
  * <p>A server with reason to believe that there is no leader <em>expedites</em> its campaign: it sends pre-votes after
  * short random pauses, until its regular election timeout is reached (ADR 33). On a multi-group host, a server
@@ -38,8 +39,7 @@ final class Candidacy {
     private long regularDeadlineNanos;
     private @Nullable NodeId deadLeader; // reported dead, and not heard from since
     private List<NodeId> missingVoters = List.of();
-    private Input.@Nullable SeatConfirmed seatConfirmation;
-    private final UnnamedVoters unnamedVoters;
+    private final Seats seats;
 
     private @Nullable Membership cachedMembership; // priorityDelays was computed from it
     private int priorityDelays;
@@ -47,9 +47,13 @@ final class Candidacy {
     Candidacy(RaftCore core) {
         this.core = core;
         this.log = core.log();
-        unnamedVoters = new UnnamedVoters(core);
+        seats = new Seats(core, core.isMarked());
         backoffUntilNanos = core.nowNanos();
         leaderContactNanos = core.nowNanos();
+    }
+
+    Seats seats() {
+        return seats;
     }
 
     /** Called on each message from the leader of the current term. */
@@ -197,7 +201,7 @@ final class Candidacy {
      * made one at a time, so only the latest membership can be uncommitted. The previous one is therefore known to be
      * committed, even after a restart has reset the commit index.
      */
-    private boolean isVoter() {
+    boolean isVoter() {
         return log.membership().isVoter(core.self())
                 || committedMembership().membership().isVoter(core.self());
     }
@@ -213,39 +217,18 @@ final class Candidacy {
 
     /** Whether this server, whose log is empty, may start the election that an operator has asked for. */
     boolean mayBootstrapOnRequest() {
-        return isFitVoter() && !core.disk().isFull();
+        return seats.mayCampaign(/* mayStartLog= */ true)
+                && isFit()
+                && !core.disk().isFull();
     }
 
     /** Whether this server is a fit voter that may continue its log or, if that is empty, start one. */
     private boolean isEligible() {
-        return isFitVoter() && (log.lastIndex() == 0 ? core.bootstrapsAutomatically() : !isStoreUnconfirmed());
-    }
-
-    /**
-     * Whether this voter's marked store has entries, but neither an entry nor another voter shows that the seat is its own.
-     * The store may have replaced a lost one, and have copied only the start of a log whose later entries are committed.
-     */
-    boolean isStoreUnconfirmed() {
-        boolean hasEmptySeat = core.isMarked() && log.lastIndex() > 0 && isVoter() && namedStore(core.self()) == 0;
-        return hasEmptySeat && !unnamedVoters.confirmSeat() && (seatConfirmation == null || !isValid(seatConfirmation));
-    }
-
-    void onSeatConfirmed(Input.SeatConfirmed confirmation) {
-        seatConfirmation = confirmation;
-        unnamedVoters.onSeatConfirmed(confirmation);
-    }
-
-    /**
-     * A confirmation counts only from a store that this log names, because any other store may be a partial copy too. A voter whose
-     * log is ahead of this one must lead instead.
-     */
-    private boolean isValid(Input.SeatConfirmed confirmation) {
-        long named = namedStore(confirmation.voter());
-        return named != 0 && named == confirmation.storeId() && log.last().isAtLeastAsUpToDateAs(confirmation.last());
+        return seats.mayCampaign(core.bootstrapsAutomatically()) && isFit();
     }
 
     /** The store that the log names for a voter, in the membership that makes this server a voter; 0 if there is none. */
-    private long namedStore(NodeId voter) {
+    long namedStore(NodeId voter) {
         if (log.membership().isVoter(core.self())) {
             return log.membership().isVoter(voter) ? log.storeOf(voter) : 0;
         }
@@ -255,25 +238,9 @@ final class Candidacy {
                 : 0;
     }
 
-    /** Whether this server is a voter with its original store, a complete and uncontradicted log, and a responsive disk. */
-    private boolean isFitVoter() {
-        return isVoter()
-                && !hasLostStore()
-                && !log.isUnderRepair()
-                && !core.isContradicted()
-                && !core.disk().isSlow(core.nowNanos());
-    }
-
-    /**
-     * Whether this server's disk was wiped, as shown by a different store id in the membership (ADR 25). Its demotion
-     * records the new store, but the right to campaign until that is committed belonged to the lost one.
-     */
-    private boolean hasLostStore() {
-        return isOtherStore(log.storeOf(core.self())) || isOtherStore(namedStore(core.self()));
-    }
-
-    private boolean isOtherStore(long recordedStore) {
-        return recordedStore != 0 && core.storeId() != 0 && recordedStore != core.storeId();
+    /** Whether this server has a complete and uncontradicted log, and a responsive disk. */
+    private boolean isFit() {
+        return !log.isUnderRepair() && !core.isContradicted() && !core.disk().isSlow(core.nowNanos());
     }
 
     /**

@@ -75,15 +75,9 @@ final class Candidate extends Campaigner {
         }
         if (core.candidacy().provesVoterRemoval(reply.removedAt())) {
             core.candidacy().onRemoved();
-        } else if (!hasLostStore(reply)) {
+        } else if (core.seats().counts(reply)) {
             count(reply.from(), reply.granted());
         }
-    }
-
-    /** A voter that lost its store may already have voted for another candidate in this term (ADR 25). */
-    private boolean hasLostStore(RequestVoteReply reply) {
-        long recordedStore = log.storeOf(reply.from());
-        return recordedStore != 0 && reply.storeId() != 0 && reply.storeId() != recordedStore;
     }
 
     @Override

@@ -2,12 +2,12 @@ package io.balsa.raft.core;
 
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.identity.Seats;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.SnapshotBytes;
 import io.balsa.raft.message.TermStarts;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
-import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.List;
 import java.util.Optional;
@@ -257,15 +257,8 @@ public sealed interface Input {
         }
     }
 
-    /**
-     * A voter has reported that its log names no other store for this server. The voter must have sent the report after this
-     * server's store was created, and not during a repair (ADR 25).
-     *
-     * @param storeId the voter's store
-     * @param last the end of the voter's log
-     * @param eitherIsOriginal whether the voter's store or this server's took part in the bootstrap
-     */
-    record SeatConfirmed(NodeId voter, long storeId, LogPosition last, boolean eitherIsOriginal) implements Input {
+    /** A voter has confirmed this server's empty seat. */
+    record SeatConfirmed(Seats.Confirmation confirmation) implements Input {
         @Override
         public void dispatch(Handler handler) {
             handler.onSeatConfirmed(this);

@@ -3,6 +3,8 @@ package io.balsa.raft.core;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.identity.Seats;
+import io.balsa.raft.identity.ServerFacts;
 import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVote;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Pass each event to {@link #step}. Then, if {@link #hasReady}, call {@link #takeReady} and carry out the result.
  * Stepping many inputs before taking a Ready batches their work. Not thread-safe.
  */
-public final class RaftCore implements Input.Handler {
+public final class RaftCore implements Input.Handler, ServerFacts {
 
     private static final long QUIESCENT_NANOS = 86_400_000_000_000L; // a day: a quiescent server has no real deadline
 
@@ -175,66 +177,94 @@ public final class RaftCore implements Input.Handler {
     // --- state, for status reports, checks and tests ---
 
     /** This server's id. */
+    @Override
     public NodeId self() {
         return self;
     }
 
     /** The current role. */
+    @Override
     public RaftRole role() {
         return role.kind();
     }
 
     /** "Latest term server has seen" (figure 3.1). */
+    @Override
     public long currentTerm() {
         return hardState.currentTerm();
     }
 
     /** "CandidateId that received vote in current term" (figure 3.1). */
+    @Override
     public Optional<NodeId> votedFor() {
         return hardState.votedFor();
     }
 
     /** The leader of the current term, if known. */
+    @Override
     public Optional<NodeId> leader() {
         return role.leader();
     }
 
     /** "Index of highest log entry known to be committed" (figure 3.1). */
+    @Override
     public long commitIndex() {
         return log.commitIndex();
     }
 
     /** The index of the last log entry. */
+    @Override
     public long lastIndex() {
         return log.lastIndex();
     }
 
+    @Override
+    public LogPosition last() {
+        return log.last();
+    }
+
+    @Override
+    public long storeId() {
+        return storeId;
+    }
+
+    @Override
+    public boolean hasSeat() {
+        return candidacy.isVoter();
+    }
+
+    @Override
+    public long storeInSeat(NodeId voter) {
+        return candidacy.namedStore(voter);
+    }
+
+    @Override
+    public Seats seats() {
+        return candidacy.seats();
+    }
+
     /** The membership in effect. */
+    @Override
     public Membership membership() {
         return log.membership();
     }
 
     /** The log index of the membership in effect. */
+    @Override
     public long membershipIndex() {
         return log.membershipIndex();
     }
 
     /** The store that the log names for a member, in its membership or else its first entry; 0 if there is none. */
+    @Override
     public long storeOf(NodeId id) {
         return log.storeOf(id);
     }
 
     /** What {@link Input.InitialStores} last set; empty if the core has forgotten it. */
+    @Override
     public SortedMap<NodeId, Long> initialStores() {
         return log.initialStores();
-    }
-
-    /**
-     * Whether this voter may not campaign yet: no entry of its log records its store id, and no other voter has sent a {@linkplain
-     * Input.SeatConfirmed confirmation} that it knows no other store for this server.
-     */
-    public boolean isStoreUnconfirmed() {
-        return candidacy.isStoreUnconfirmed();
     }
 
     /**
@@ -255,6 +285,7 @@ public final class RaftCore implements Input.Handler {
     }
 
     /** Whether the log is known to have an entry of this term at this index. */
+    @Override
     public boolean hasEntry(LogPosition position) {
         return log.contains(position);
     }
@@ -301,6 +332,7 @@ public final class RaftCore implements Input.Handler {
     }
 
     /** Whether the log lost entries that no leader has replaced yet, so that this server takes no part in elections. */
+    @Override
     public boolean isUnderRepair() {
         return log.isUnderRepair();
     }
@@ -526,7 +558,7 @@ public final class RaftCore implements Input.Handler {
 
     @Override
     public void onSeatConfirmed(Input.SeatConfirmed input) {
-        candidacy.onSeatConfirmed(input);
+        seats().onConfirmed(input.confirmation());
     }
 
     @Override
@@ -616,11 +648,6 @@ public final class RaftCore implements Input.Handler {
 
     void emit(Notice notice) {
         outbox.emit(notice);
-    }
-
-    /** The id of the store that holds this server's votes and entries. */
-    long storeId() {
-        return storeId;
     }
 
     /**

@@ -170,11 +170,6 @@ final class RaftLog {
                 : membership.storeOf(id);
     }
 
-    /** Whether the log has no membership entry, and its first entry, if any, names no store. */
-    boolean namesNoStore() {
-        return membershipIndex() == 0 && initialStores.isEmpty();
-    }
-
     SortedMap<NodeId, Long> initialStores() {
         return initialStores;
     }

@@ -159,7 +159,8 @@ final class ProcessRecorder {
         if (input instanceof Input.InitialStores && membershipIndex == 0) {
             run.add("usesInitialStores", id, run.describeInitialStores(core));
         }
-        if (input instanceof Input.SeatConfirmed seat) {
+        if (input instanceof Input.SeatConfirmed confirmed) {
+            var seat = confirmed.confirmation();
             run.add(
                     "TakeConfirmation",
                     id,

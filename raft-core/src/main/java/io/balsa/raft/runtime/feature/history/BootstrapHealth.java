@@ -87,7 +87,7 @@ final class BootstrapHealth {
         }
         List<NodeId> emptySeats = window.emptySeats();
         long initialStore = core.membershipIndex() == 0 ? core.storeOf(core.self()) : 0;
-        boolean isStoreUnconfirmed = core.isStoreUnconfirmed() || (initialStore != 0 && initialStore != storeId);
+        boolean isStoreUnconfirmed = core.seats().isUnconfirmed() || (initialStore != 0 && initialStore != storeId);
         if (isStoreUnconfirmed && core.leader().isEmpty()) {
             return new Problem(
                     Kind.CANNOT_VOTE,

@@ -340,7 +340,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         if (mayConflict(peer)) {
             cycle.dispatch(); // the verdict needs the entries that earlier messages of this cycle have appended
         }
-        if (message instanceof LevelReply reply && core.isStoreUnconfirmed()) {
+        if (message instanceof LevelReply reply && core.seats().isUnconfirmed()) {
             seat.confirmationIn(reply, peer).ifPresent(cycle::step);
         }
         return judge(peer, message) && !(message instanceof HistoryMessage);

@@ -5,6 +5,7 @@ import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.identity.Report;
+import io.balsa.raft.identity.Seats;
 import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.runtime.consensus.Stamp;
@@ -41,7 +42,7 @@ final class SeatProbes {
 
     /** The members to probe; none unless this node has no leader, and needs a confirmation to campaign. */
     List<NodeId> recipients() {
-        if (core.leader().isPresent() || !core.isStoreUnconfirmed()) {
+        if (core.leader().isPresent() || !core.seats().isUnconfirmed()) {
             return List.of();
         }
         return core.membership().members().keySet().stream()
@@ -107,7 +108,8 @@ final class SeatProbes {
         if (mayConfirm(reply.from())) {
             logEnds.put(reply.from(), last);
         }
-        return Optional.of(new Input.SeatConfirmed(reply.from(), peer.storeId(), last, eitherIsOriginal(peer)));
+        return Optional.of(new Input.SeatConfirmed(
+                new Seats.Confirmation(reply.from(), peer.storeId(), last, eitherIsOriginal(peer))));
     }
 
     /**
