@@ -275,7 +275,7 @@ public final class RaftCore implements Input.Handler, ServerFacts {
     }
 
     /** See {@link Bootstrapping#marked}. */
-    public boolean isMarked() {
+    boolean isMarked() {
         return bootstrapping.marked();
     }
 

@@ -1,7 +1,9 @@
 package io.balsa.raft.identity;
 
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.compact.SmallMap;
+import io.balsa.raft.message.GreetingReply;
 import io.balsa.raft.storage.LogPosition;
 import java.util.Map;
 import java.util.Optional;
@@ -53,5 +55,32 @@ final class EarlierReleases {
     private boolean isKnownNotAhead(NodeId voter) {
         LogPosition end = logEnds.get(voter);
         return voter.equals(server.self()) || (end != null && server.last().isAtLeastAsUpToDateAs(end));
+    }
+
+    // --- an unmarked store of a self-managed node ---
+
+    /**
+     * Whether this voter's log ends before the entry that names the store ids. Such a voter would count the votes of
+     * wiped nodes. False for a marked store, which {@link Seats} keeps safe without this check.
+     */
+    static boolean lacksStoreIds(ServerFacts server, Membership initial) {
+        Membership membership = server.membership();
+        return !server.seats().isMarked()
+                && membership.storeOf(server.self()) == 0
+                && membership.isVoter(server.self())
+                && server.lastIndex() > 0
+                && membership.voters().equals(initial.voters())
+                && membership.voters().stream().allMatch(id -> membership.storeOf(id) == 0);
+    }
+
+    /**
+     * Whether no initial voter has reported a log that is ahead of this log. At least one voter always passes this test, unless all voters have
+     * lost committed entries. {@link BootstrapSurvey} makes sure that every voter has replied.
+     */
+    static boolean hasLatestLog(ServerFacts server, Membership initial, Map<NodeId, GreetingReply> answers) {
+        return answers.entrySet().stream()
+                .filter(answer -> initial.isVoter(answer.getKey()))
+                .allMatch(answer ->
+                        server.last().isAtLeastAsUpToDateAs(answer.getValue().last()));
     }
 }

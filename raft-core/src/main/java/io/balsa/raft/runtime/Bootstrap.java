@@ -5,6 +5,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.core.Bootstrapping;
+import io.balsa.raft.identity.FirstElection;
 import io.balsa.raft.identity.StoreOrigin;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.agent.NodeParts;
@@ -121,14 +122,10 @@ record Bootstrap(StoredState state, StoreOrigin origin) {
                 stored.promised());
     }
 
-    /**
-     * The core's rules for a bootstrap. Evidence of an existing cluster normally stops a bootstrap because the votes
-     * are dropped. A sole voter needs no votes, so the core itself must keep that voter from campaigning.
-     */
+    /** The core's rules for a bootstrap. */
     Bootstrapping rules(FirstEntries firstEntries, boolean explicit) {
-        boolean isSoleVoter = state.initialMembership().voters().size() == 1;
-        return new Bootstrapping(
-                origin.marked(), !explicit && !(isSoleVoter && origin.heardOf() != 0), firstEntries.naming(Map.of()));
+        boolean automatic = FirstElection.isAutomatic(explicit, origin, state.initialMembership());
+        return new Bootstrapping(origin.marked(), automatic, firstEntries.naming(Map.of()));
     }
 
     /** Warns only at bootstrap, because a cluster that grows from three voters to five has to pass through four. */

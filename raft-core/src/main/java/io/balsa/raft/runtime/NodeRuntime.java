@@ -816,15 +816,15 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
     @Override
     public Optional<Levels> levels() {
         RunningNode node = running;
-        return node == null || (node.replica.history.historyId().isEmpty() && status().commitIndex() == 0)
+        return node == null || (node.replica.history.stamper().historyId().isEmpty() && status().commitIndex() == 0)
                 ? Optional.empty()
-                : node.replica.history.levels();
+                : node.replica.history.stamper().levels();
     }
 
     @Override
     public Optional<String> historyId() {
         RunningNode node = running;
-        return node == null ? Optional.empty() : node.replica.history.historyId();
+        return node == null ? Optional.empty() : node.replica.history.stamper().historyId();
     }
 
     @Override

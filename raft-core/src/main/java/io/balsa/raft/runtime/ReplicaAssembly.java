@@ -11,11 +11,15 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.core.Bootstrapping;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.identity.Evidence;
+import io.balsa.raft.identity.IdentityRules;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.message.NodeMessage;
 import io.balsa.raft.message.TermStarts;
 import io.balsa.raft.runtime.agent.AbstractAgent;
+import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Hosting;
+import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Sender;
@@ -55,13 +59,18 @@ import io.balsa.raft.runtime.feature.forwarding.ForwardedIntake;
 import io.balsa.raft.runtime.feature.forwarding.Forwarder;
 import io.balsa.raft.runtime.feature.handover.SlowLeaderMonitor;
 import io.balsa.raft.runtime.feature.history.BootstrapGuard;
-import io.balsa.raft.runtime.feature.history.Evidence;
+import io.balsa.raft.runtime.feature.history.BootstrapHealth;
 import io.balsa.raft.runtime.feature.history.FirstEntries;
 import io.balsa.raft.runtime.feature.history.GroupLog;
 import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
 import io.balsa.raft.runtime.feature.history.HistoryGate;
+import io.balsa.raft.runtime.feature.history.HistoryHealth;
+import io.balsa.raft.runtime.feature.history.HistoryParts;
+import io.balsa.raft.runtime.feature.history.HistoryProbes;
 import io.balsa.raft.runtime.feature.history.LevelTrials;
+import io.balsa.raft.runtime.feature.history.PeerLinks;
 import io.balsa.raft.runtime.feature.history.SplitMonitor;
+import io.balsa.raft.runtime.feature.history.Stamper;
 import io.balsa.raft.runtime.feature.quiescence.HostTurns;
 import io.balsa.raft.runtime.feature.quiescence.Quiescence;
 import io.balsa.raft.runtime.feature.removal.RemovalMonitor;
@@ -153,7 +162,7 @@ final class ReplicaAssembly {
     final CatchUpMonitor catchUp = new CatchUpMonitor();
 
     // The features that take requests.
-    final HistoryGate history;
+    final HistoryParts history;
     final GroupStateCoordinator groupState;
     final RemovalMonitor removal;
     final DivergenceMonitor divergence;
@@ -204,13 +213,14 @@ final class ReplicaAssembly {
         Bootstrap bootstrap = Bootstrap.of(disk.stored(), parts, levels);
         quarantine = quarantine();
         replicated = replicatedState(levels);
-        BootstrapGuard.Setup setup = bootstrapSetup(bootstrap, levels, lowest);
+        FirstEntries firstEntries = firstEntries(bootstrap.state(), levels, lowest);
         groupLog = groupLog(bootstrap.state(), StoreMark.read(disk.stored()).heardOf());
-        core = core(bootstrap.state(), bootstrap.rules(setup.firstEntries(), setup.explicit()));
+        core = core(
+                bootstrap.state(), bootstrap.rules(firstEntries, parts.options().explicitBootstrap()));
         commits = startCore(disk.isNewStore());
 
-        history = new HistoryGate(core, groupLog, parts, levels, setup, seams.clock());
-        sender = new Sender(parts.transport(), seams.probe(), history::stampFor);
+        history = historyParts(bootstrap, firstEntries, levels);
+        sender = new Sender(parts.transport(), seams.probe(), history.stamper()::stampFor);
         droppedFrames = new DroppedFrameLog(parts.self(), seams.clock());
         completer = new Completer(parts.callbackExecutor(), seams.probe());
         publisher = new SnapshotPublisher(identity, disk.stored().snapshot());
@@ -251,9 +261,9 @@ final class ReplicaAssembly {
         Features features = new Features();
         plugInSplitMonitor(features);
         features.duties().add(groupState);
-        features.messageFilters().addAll(List.of(groupState, history, removal, MessageGate.knownSenders(core)));
+        features.messageFilters().addAll(List.of(groupState, history.gate(), removal, MessageGate.knownSenders(core)));
         features.proposalFilters().addAll(List.of(groupState, pacer));
-        features.observers().add(history);
+        features.observers().add(history.gate());
         if (replicated.time().isUsed()) {
             plugInTime(features);
         }
@@ -268,13 +278,13 @@ final class ReplicaAssembly {
         if (isSelfManaged()) {
             plugInSelfManagement(features);
         }
-        features.messageFilters().add(history.bootstrap());
+        features.messageFilters().add(history.guard());
         return features;
     }
 
     private void plugInSplitMonitor(Features features) {
         Optional<Peers> configured = placement.isShared() ? Optional.empty() : Optional.of(peers);
-        SplitMonitor monitor = new SplitMonitor(core, groupLog, history, parts, configured, seams.clock());
+        SplitMonitor monitor = new SplitMonitor(core, groupLog, history.probes(), parts, configured, seams.clock());
         features.duties().add(monitor);
         features.messageFilters().add(monitor);
         split = monitor::isSplit;
@@ -351,19 +361,38 @@ final class ReplicaAssembly {
         return parts.options().selfManaged().isPresent();
     }
 
-    private BootstrapGuard.Setup bootstrapSetup(Bootstrap bootstrap, SupportedLevels levels, Levels lowest) {
+    private FirstEntries firstEntries(StoredState state, SupportedLevels levels, Levels lowest) {
         // Only releases that support log time can run a timed state machine. A new cluster with such a state machine
         // can therefore start at that level without surveying its members.
         int library = replicated.time().isUsed() ? Math.min(LibraryFeature.LOG_TIME.level(), levels.maxLibrary()) : 1;
         Levels initial = new Levels(Math.max(lowest.library(), library), lowest.application());
-        StoredState state = bootstrap.state();
-        Membership membership = state.initialMembership(); // the lambda must not keep the whole recovered state
-        return new BootstrapGuard.Setup(
-                new FirstEntries(GroupState.first(state, levels, initial), identity, membership.voters()),
-                new Evidence(
-                        bootstrap.origin(),
-                        origin -> log.replaceInitialMembership(StoreMark.write(membership, identity, origin))),
-                parts.options().explicitBootstrap());
+        return new FirstEntries(
+                GroupState.first(state, levels, initial),
+                identity,
+                state.initialMembership().voters());
+    }
+
+    private HistoryParts historyParts(Bootstrap bootstrap, FirstEntries firstEntries, SupportedLevels levels) {
+        Clock clock = seams.clock();
+        NodeLog nodeLog = parts.log();
+        long timeoutNanos = parts.config().electionTimeout().toNanos();
+        Membership initial =
+                bootstrap.state().initialMembership(); // the lambda must not keep the whole recovered state
+        Evidence evidence = new Evidence(
+                bootstrap.origin(), origin -> log.replaceInitialMembership(StoreMark.write(initial, identity, origin)));
+        IdentityRules rules = new IdentityRules(
+                core, groupLog, evidence, initial.voters(), parts.options().explicitBootstrap(), timeoutNanos);
+        PeerLinks links = new PeerLinks(core, clock, timeoutNanos);
+        Stamper stamper = new Stamper(core, groupLog, rules, links, levels);
+        HistoryProbes probes = new HistoryProbes(core, rules, links, stamper, parts.transport(), clock.nanoTime());
+        HistoryHealth health = new HistoryHealth(core, nodeLog, clock, timeoutNanos);
+        return new HistoryParts(
+                rules,
+                stamper,
+                probes,
+                new HistoryGate(core, groupLog, rules, links, stamper, probes, health),
+                new BootstrapGuard(core, groupLog, rules, firstEntries, probes, clock),
+                new BootstrapHealth(core, rules, groupLog, nodeLog, timeoutNanos, clock.nanoTime()));
     }
 
     private GroupLog groupLog(StoredState state, long evidence) {
@@ -477,7 +506,9 @@ final class ReplicaAssembly {
         // Self-management reports removal and bootstrap problems itself, because a removed node may be asking to join
         // again.
         if (!isSelfManaged()) {
-            (removal.isObsolete() ? Optional.of(HealthCheck.OBSOLETE) : history.bootstrapProblem())
+            (removal.isObsolete()
+                            ? Optional.of(HealthCheck.OBSOLETE)
+                            : history.bootstrapHealth().problem())
                     .ifPresent(problems::add);
         }
         return problems;
@@ -521,12 +552,12 @@ final class ReplicaAssembly {
 
     private ConsensusAgent consensusAgent() {
         SlowLeaderMonitor slowLeader = slowLeaderMonitor();
-        history.announce(readinessCheck(slowLeader)::sample, slowLeader::load);
+        history.stamper().announce(readinessCheck(slowLeader)::sample, slowLeader::load);
         ConsensusMonitor monitor = monitor();
         ReadyDispatcher dispatcher = new ReadyDispatcher(
                 core,
                 seams.probe(),
-                history::onReady,
+                history.stamper()::onReady,
                 sender,
                 log,
                 commits,
@@ -538,7 +569,7 @@ final class ReplicaAssembly {
                 monitor);
         Features features = plugInFeatures(slowLeader, dispatcher::step);
         MessageGate gate =
-                new MessageGate(core, features.messageFilters(), history::sharesHistory, catchUp, droppedFrames);
+                new MessageGate(core, features.messageFilters(), history.gate()::sharesHistory, catchUp, droppedFrames);
         Cycle cycle = new Cycle(core, dispatcher, requests, features.observers());
         Upkeep upkeep = new Upkeep(core, cycle, requests, gate, features, monitor, watchSlots::isInUse);
         ConsensusAgent agent = new ConsensusAgent(
@@ -655,7 +686,9 @@ final class ReplicaAssembly {
                 load,
                 leadership,
                 quarantine,
-                peer -> history.supports(peer, LibraryFeature.TERM_STARTS) ? replicated.knownTerms() : TermStarts.NONE,
+                peer -> history.stamper().supports(peer, LibraryFeature.TERM_STARTS)
+                        ? replicated.knownTerms()
+                        : TermStarts.NONE,
                 publisher,
                 this::step,
                 seams.hosting());

@@ -68,7 +68,8 @@ class RollbackTest {
         List.of(first, second, third).forEach(id -> restart(id, cluster.stores.get(id)));
         nameNodes();
         write(1, "upgraded");
-        assertThat(cluster.server(first).running().replica.history.levels()).contains(LEVEL_4.highest());
+        assertThat(cluster.server(first).running().replica.history.stamper().levels())
+                .contains(LEVEL_4.highest());
     }
 
     private void write(int count, String command) {

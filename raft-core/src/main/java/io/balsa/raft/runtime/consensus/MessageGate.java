@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * disk, and the filters protect that assumption. {@code ReplicaAssembly} lists them, in this order:
  *
  * <ol>
- *   <li>{@code SplitMonitor} notes the peers of other histories around a restored node, and takes the replies to its probes.
+ *   <li>{@code SplitMonitor} notes the peers of other histories around a restored node, and takes the probes for a leader and their replies.
  *   <li>{@code GroupStateCoordinator} notes the replies to its level surveys. It admits every message.
  *   <li>{@code HistoryGate} drops the messages of another history (H1), and those of a leader whose levels this node cannot run.
  *       It also drops a vote that was meant for a store which this node has lost (H4).

@@ -4,8 +4,10 @@ import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.identity.Evidence;
+import io.balsa.raft.identity.History;
+import io.balsa.raft.identity.IdentityRules;
 import io.balsa.raft.runtime.agent.NodeLog;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Reports why a node at the start of its log does not campaign (ADR 25). Also reports an open
  * {@link BootstrapWindow}. Runs on the consensus thread; any thread may call {@link #problem}.
  */
-final class BootstrapHealth {
+public final class BootstrapHealth {
 
     /**
      * A problem is logged only after it has lasted this many election timeouts. A node that starts late in a new group
@@ -27,38 +29,31 @@ final class BootstrapHealth {
             "follow 'Quorum loss' in the operations guide if a majority lost their disks";
 
     private final RaftCore core;
-    private final BootstrapGuard guard;
-    private final SeatProbes seat;
+    private final IdentityRules rules;
     private final BootstrapWindow window;
     private final NodeLog log;
-    private final long storeId;
+
     private final long quietNanos;
     private @Nullable Membership complete; // the latest membership that was found to name every voter's store
     private long sinceNanos;
     private boolean logged;
     private volatile @Nullable Problem problem;
 
-    BootstrapHealth(
-            RaftCore core,
-            BootstrapGuard guard,
-            SeatProbes seat,
-            GroupLog groupLog,
-            NodeIdentity self,
-            long timeoutNanos) {
-        storeId = self.storeId();
-        log = NodeLog.of(self);
+    public BootstrapHealth(
+            RaftCore core, IdentityRules rules, GroupLog groupLog, NodeLog log, long timeoutNanos, long nowNanos) {
         this.core = core;
-        this.guard = guard;
-        this.seat = seat;
+        this.rules = rules;
+        this.log = log;
         quietNanos = QUIET_TIMEOUTS * timeoutNanos;
         window = new BootstrapWindow(core, groupLog, log, quietNanos);
+        update(nowNanos);
     }
 
     BootstrapWindow window() {
         return window;
     }
 
-    Optional<Problem> problem() {
+    public Optional<Problem> problem() {
         return Optional.ofNullable(problem);
     }
 
@@ -83,11 +78,13 @@ final class BootstrapHealth {
 
     private @Nullable Problem find() {
         if (core.lastIndex() == 0) {
-            return guard.holdsBack() && core.leader().isEmpty() && !core.isUnderRepair() ? whileEmpty() : null;
+            return rules.election().holdsBack() && core.leader().isEmpty() && !core.isUnderRepair()
+                    ? whileEmpty()
+                    : null;
         }
         List<NodeId> emptySeats = window.emptySeats();
-        long initialStore = core.membershipIndex() == 0 ? core.storeOf(core.self()) : 0;
-        boolean isStoreUnconfirmed = core.seats().isUnconfirmed() || (initialStore != 0 && initialStore != storeId);
+        boolean isStoreUnconfirmed = core.seats().isUnconfirmed()
+                || (core.membershipIndex() == 0 && core.seats().hasLostStore());
         if (isStoreUnconfirmed && core.leader().isEmpty()) {
             return new Problem(
                     Kind.CANNOT_VOTE,
@@ -115,10 +112,10 @@ final class BootstrapHealth {
     }
 
     private Problem whileEmpty() {
-        if (guard.evidence().exists()) {
+        if (rules.evidence().exists()) {
             return new Problem(
                     Kind.CANNOT_VOTE,
-                    "this server is empty, but " + guard.evidence().describe()
+                    "this server is empty, but " + describe(rules.evidence())
                             + ", so it does not bootstrap again; start the other voters" + otherVoters() + ", or "
                             + QUORUM_LOSS);
         }
@@ -128,8 +125,15 @@ final class BootstrapHealth {
                         + " bootstrap it once. If it ever had data, start the nodes that hold that data instead");
     }
 
+    static String describe(Evidence evidence) {
+        return evidence.survivor()
+                        .map(id -> "node " + id.value() + " has the group's data")
+                        .orElse("it has heard that the group exists")
+                + ", with history " + History.of(evidence.historyId());
+    }
+
     private String votersToRun() {
-        List<NodeId> blockers = seat.blockers();
+        List<NodeId> blockers = rules.seatProbes().blockers();
         return blockers.isEmpty()
                 ? "the other voters" + otherVoters() + " run"
                 : NodeLog.named(blockers) + ", for which the election waits, "

@@ -3,6 +3,8 @@ package io.balsa.raft.runtime.feature.history;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.identity.History;
+import io.balsa.raft.identity.HistoryFacts;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotStreams;
 import io.balsa.raft.runtime.state.GroupState;
@@ -33,7 +35,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * that a leader may still overwrite. Runs on the consensus thread, because a message must be admitted or refused before
  * anything is applied.
  */
-public final class GroupLog {
+public final class GroupLog implements HistoryFacts {
 
     private static final int SCAN_BYTES = 1 << 20;
 
@@ -105,6 +107,7 @@ public final class GroupLog {
      * The store ids that the first entry names. A snapshot contains these ids only until the first membership entry,
      * which repeats them.
      */
+    @Override
     public SortedMap<NodeId, Long> initialStores() {
         return initialStores;
     }
@@ -127,13 +130,33 @@ public final class GroupLog {
         return !pending.isEmpty();
     }
 
-    /** Whether the history id at the end of the log can no longer be overwritten. */
+    @Override
+    public History latestHistory() {
+        return latest().history();
+    }
+
+    @Override
+    public History committedHistory() {
+        return committed.history();
+    }
+
+    @Override
+    public boolean requiresHistoryIds() {
+        return committed.requiresHistoryIds();
+    }
+
+    @Override
+    public boolean isEnrolled(long storeId) {
+        return latest().enrolledStores().containsValue(storeId);
+    }
+
+    @Override
     public boolean isEstablished() {
         return committed.history().exists()
                 && committed.history().id() == latest().history().id();
     }
 
-    /** Whether the first entry chooses a history id and is not known to be committed. */
+    @Override
     public boolean isBootstrapping() {
         return pending.containsKey(1L);
     }
@@ -149,7 +172,7 @@ public final class GroupLog {
         }
     }
 
-    void onReady(Ready ready, RaftCore core) {
+    public void onReady(Ready ready, RaftCore core) {
         ready.snapshots().install().ifPresent(snapshot -> {
             pending.clear();
             committed = Objects.requireNonNull(receivedSnapshots.get(snapshot.index()), "installed but not received");

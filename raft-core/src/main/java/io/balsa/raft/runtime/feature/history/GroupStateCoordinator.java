@@ -15,6 +15,8 @@ import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.identity.OperatorBootstrap;
+import io.balsa.raft.identity.Refusal;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.LevelReply;
@@ -59,10 +61,12 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     private static final class StatusRequest extends Request<FeatureStatus> {}
 
     private static final class BootstrapRequest extends Request<String> {
-        private final RequestedBootstrap progress;
+        private final OperatorBootstrap progress;
+        private final long despite;
 
-        BootstrapRequest(RequestedBootstrap progress) {
+        BootstrapRequest(OperatorBootstrap progress, long despite) {
             this.progress = progress;
+            this.despite = despite;
         }
     }
 
@@ -103,7 +107,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
 
     private final RaftCore core;
     private final GroupLog log;
-    private final HistoryGate gate;
+    private final HistoryParts history;
     private final Peers peers;
     private final ApplyAgent apply;
     private final Optional<LevelTrials> trials; // present if there is a database
@@ -125,7 +129,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     public GroupStateCoordinator(
             RaftCore core,
             GroupLog log,
-            HistoryGate gate,
+            HistoryParts history,
             Peers peers,
             ApplyAgent apply,
             Optional<LevelTrials> trials,
@@ -134,12 +138,13 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
         this.trials = trials;
         this.core = core;
         this.log = log;
-        this.gate = gate;
+        this.history = history;
         this.peers = peers;
         this.apply = apply;
         timeoutNanos = config.electionTimeout().toNanos();
         nextAutomaticNanos = clock.nanoTime();
-        lastNonce = nextAutomaticNanos ^ gate.stamp(core.self()).storeId(); // differs between stores and restarts
+        lastNonce = nextAutomaticNanos
+                ^ history.stamper().stamp(core.self()).storeId(); // differs between stores and restarts
     }
 
     public CompletableFuture<FeatureStatus> status() {
@@ -187,7 +192,8 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
 
     /** Completes with the history id. {@code despite} is the id of a history that the operator has given up, or 0. */
     public CompletableFuture<String> bootstrap(long despite) {
-        return submit(new BootstrapRequest(new RequestedBootstrap(core, gate.bootstrap(), despite)));
+        return submit(new BootstrapRequest(
+                new OperatorBootstrap(core, log, history.rules().election(), despite), despite));
     }
 
     private synchronized boolean offer(Request<?> request) {
@@ -281,7 +287,8 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
         if (trials.isPresent()) {
             trials.get().closeUnless(this::awaitsAppend);
         }
-        gate.pollBootstrap(cycle);
+        history.guard().poll(cycle);
+        history.bootstrapHealth().update(cycle.nowNanos());
     }
 
     public boolean isTryingMigration() {
@@ -298,7 +305,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     /** Advances the pending requests. A returned entry must be appended before the core takes any other input. */
     private Optional<Proposal> advanceRequests(long nowNanos) {
         hasWork = false;
-        gate.probeUnknownMembers(nowNanos);
+        history.probes().poll(log.latestHistory().exists(), nowNanos);
         if (requests.isEmpty()) {
             return pollAutomatic(nowNanos).or(() -> recordWindow(nowNanos));
         }
@@ -360,19 +367,21 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     }
 
     private void advance(BootstrapRequest request, LevelSurvey survey) {
-        if (log.isEstablished() && request.progress.isDoneBy(log.committed().history())) {
+        if (request.progress.isDone()) {
             complete(request, log.committed().history().toString());
             return;
         }
-        Optional<RaftException> failure = request.progress.refusal(log.isEstablished());
+        Optional<Refusal<OperatorBootstrap.Reason>> failure = request.progress.refusal();
         if (failure.isEmpty() && survey.isExpired()) {
-            failure = request.progress.afterSurvey(survey);
+            failure = request.progress.afterSurvey(survey.replies());
             request.survey = null;
             hasWork = true;
-        } else if (failure.isEmpty() && election.isEmpty()) {
-            election = request.progress.start(survey);
+        } else if (failure.isEmpty() && election.isEmpty() && request.progress.start(survey.replies())) {
+            history.stamper().onBootstrapRequested(request.despite);
+            election = Optional.of(history.guard().firstEntry(/* campaign= */ true));
         }
-        failure.ifPresent(reason -> fail(request, reason));
+        failure.ifPresent(
+                refusal -> fail(request, new BootstrapFailures(core, request.progress, survey.replies()).of(refusal)));
     }
 
     /**
@@ -462,7 +471,10 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
 
     private Optional<Proposal> recordWindow(long nowNanos) {
         return core.role() == RaftRole.LEADER && isSettled() && nowNanos - nextAutomaticNanos >= 0
-                ? gate.window().correctedState().map(next -> new StateEntry(next, new CompletableFuture<>()))
+                ? history.bootstrapHealth()
+                        .window()
+                        .correctedState()
+                        .map(next -> new StateEntry(next, new CompletableFuture<>()))
                 : Optional.empty();
     }
 
@@ -528,7 +540,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     }
 
     private LevelSurvey newSurvey() {
-        return new LevelSurvey(core, gate, LevelProbe.nonceOf(++lastNonce), timeoutNanos);
+        return new LevelSurvey(core, history, LevelProbe.nonceOf(++lastNonce), timeoutNanos);
     }
 
     /** Whether the levels and the history are final until another activation arrives. */
@@ -536,7 +548,11 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     public boolean isSteady() {
         GroupState current = log.committed();
         boolean automaticIsDue = core.role() == RaftRole.LEADER && (!current.confirmed() || isNewCluster(current));
-        return !hasWork && requests.isEmpty() && !holdsForLevel && !automaticIsDue && gate.isSteady();
+        return !hasWork
+                && requests.isEmpty()
+                && !holdsForLevel
+                && !automaticIsDue
+                && history.gate().isSteady();
     }
 
     @Override
@@ -558,7 +574,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
 
     @Override
     public List<RaftHealth.Problem> problems() {
-        return gate.problems();
+        return history.gate().problems();
     }
 
     @Override

@@ -24,19 +24,19 @@ public final class LevelSurvey {
     private static final int ATTEMPTS = 4;
 
     private final RaftCore core;
-    private final HistoryGate gate;
+    private final HistoryProbes probes;
     private final long nonce;
     private final long retryNanos;
     private final SortedMap<NodeId, Stamp> replies = new TreeMap<>();
     private int rounds;
     private long deadlineNanos;
 
-    public LevelSurvey(RaftCore core, HistoryGate gate, long nonce, long timeoutNanos) {
+    public LevelSurvey(RaftCore core, HistoryParts history, long nonce, long timeoutNanos) {
         this.core = core;
-        this.gate = gate;
+        probes = history.probes();
         this.nonce = nonce;
         retryNanos = timeoutNanos / ATTEMPTS;
-        replies.put(core.self(), gate.stamp(core.self()));
+        replies.put(core.self(), history.stamper().stamp(core.self()));
     }
 
     public void onReply(LevelReply reply, Stamp stamp) {
@@ -51,7 +51,7 @@ public final class LevelSurvey {
             rounds++;
             deadlineNanos = nowNanos + retryNanos;
             if (!isExpired()) {
-                silent().forEach(member -> gate.probe(member, nonce));
+                silent().forEach(member -> probes.probe(member, nonce));
             }
         }
     }
@@ -82,7 +82,7 @@ public final class LevelSurvey {
         return replies;
     }
 
-    SortedSet<NodeId> silent() {
+    private SortedSet<NodeId> silent() {
         SortedSet<NodeId> silent = new TreeSet<>(core.membership().members().keySet());
         silent.removeAll(replies.keySet());
         return silent;

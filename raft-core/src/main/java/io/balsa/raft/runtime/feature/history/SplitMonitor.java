@@ -7,6 +7,8 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.identity.HistoryRules;
+import io.balsa.raft.message.LeaderProbe;
 import io.balsa.raft.message.LeaderReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.agent.Clock;
@@ -34,7 +36,7 @@ public final class SplitMonitor implements Duty, MessageFilter {
 
     private final RaftCore core;
     private final GroupLog log;
-    private final HistoryGate gate;
+    private final HistoryProbes probes;
     private final NodeParts parts;
     private final Optional<Peers> peers;
     private final Clock clock;
@@ -44,10 +46,10 @@ public final class SplitMonitor implements Duty, MessageFilter {
 
     /** @param peers empty on a host, which has no configured peers to probe */
     public SplitMonitor(
-            RaftCore core, GroupLog log, HistoryGate gate, NodeParts parts, Optional<Peers> peers, Clock clock) {
+            RaftCore core, GroupLog log, HistoryProbes probes, NodeParts parts, Optional<Peers> peers, Clock clock) {
         this.core = core;
         this.log = log;
-        this.gate = gate;
+        this.probes = probes;
         this.parts = parts;
         this.peers = peers;
         this.clock = clock;
@@ -71,12 +73,16 @@ public final class SplitMonitor implements Duty, MessageFilter {
             nextProbeNanos = cycle.nowNanos() + timeoutNanos;
             parts.initialMembership().members().keySet().stream()
                     .filter(id -> !core.membership().contains(id))
-                    .forEach(id -> gate.askForLeader(id));
+                    .forEach(id -> probes.askForLeader(id));
         }
     }
 
     @Override
     public boolean admits(Message message, Stamp peer, Cycle cycle) {
+        if (message instanceof LeaderProbe) {
+            probes.sendStamped(new LeaderReply(core.self(), message.from(), hasLiveLeader()));
+            return false;
+        }
         if (message instanceof LeaderReply reply) {
             // A new member replays the parent history under this leader.
             if (!core.membership().contains(reply.from())) {
@@ -89,6 +95,15 @@ public final class SplitMonitor implements Duty, MessageFilter {
             observe(message.from(), peer, /* hasLeader= */ true);
         }
         return true;
+    }
+
+    /** Without {@code checkQuorum}, a leader keeps its role after it has lost its majority. */
+    private boolean hasLiveLeader() {
+        long silent = core.followers().stream()
+                .filter(peer -> core.membership().voters().contains(peer.id()) && peer.silentNanos() >= timeoutNanos)
+                .count();
+        return core.leader().isPresent()
+                && 2 * silent < core.membership().voters().size();
     }
 
     private void observe(NodeId id, Stamp peer, boolean hasLeader) {

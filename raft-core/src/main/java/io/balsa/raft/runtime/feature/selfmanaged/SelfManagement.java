@@ -8,6 +8,8 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.identity.BootstrapSurvey;
+import io.balsa.raft.identity.FirstElection;
 import io.balsa.raft.identity.History;
 import io.balsa.raft.message.Greeting;
 import io.balsa.raft.message.GreetingReply;
@@ -24,7 +26,7 @@ import io.balsa.raft.runtime.consensus.MessageFilter;
 import io.balsa.raft.runtime.consensus.Peers;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.feature.history.GroupLog;
-import io.balsa.raft.runtime.feature.history.HistoryGate;
+import io.balsa.raft.runtime.feature.history.HistoryParts;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import java.nio.ByteBuffer;
@@ -57,7 +59,8 @@ public final class SelfManagement implements Duty, MessageFilter {
 
     private final RaftCore core;
     private final GroupLog log;
-    private final HistoryGate gate;
+    private final HistoryParts history;
+    private final FirstElection election;
     private final NodeParts parts;
     private final Peers peers;
     private final BooleanSupplier obsolete; // whether a peer has reported this node's removal
@@ -66,6 +69,7 @@ public final class SelfManagement implements Duty, MessageFilter {
     private final long intervalNanos;
     private final ListeningTime listening;
     private final BootstrapSurvey survey;
+    private final SurveyHealth surveyHealth;
     private final Joiner joiner;
     private final RivalMonitor rivals;
     private final Admission admission;
@@ -83,7 +87,7 @@ public final class SelfManagement implements Duty, MessageFilter {
             NodeParts parts,
             Seams seams,
             GroupLog log,
-            HistoryGate gate,
+            HistoryParts history,
             Peers peers,
             AdminRequests admin,
             BooleanSupplier obsolete,
@@ -91,7 +95,8 @@ public final class SelfManagement implements Duty, MessageFilter {
         this.core = core;
         this.parts = parts;
         this.log = log;
-        this.gate = gate;
+        this.history = history;
+        election = history.rules().election();
         this.peers = peers;
         this.obsolete = obsolete;
         self = new Member(
@@ -101,7 +106,8 @@ public final class SelfManagement implements Duty, MessageFilter {
         intervalNanos = timeoutNanos / GREETINGS_PER_TIMEOUT;
         nextGreetingNanos = seams.clock().nanoTime();
         listening = new ListeningTime(parts.transport(), self, parts.initialMembership(), timeoutNanos);
-        survey = new BootstrapSurvey(core, log, parts.initialMembership(), timeoutNanos, listening);
+        survey = new BootstrapSurvey(core, log, parts.initialMembership(), timeoutNanos);
+        surveyHealth = new SurveyHealth(core, survey, parts.initialMembership(), listening);
         late = new LateGreetings(timeoutNanos);
         rivals = new RivalMonitor(log, timeoutNanos);
         joiner = new Joiner(core, self.address(), timeoutNanos);
@@ -138,8 +144,8 @@ public final class SelfManagement implements Duty, MessageFilter {
 
     @Override
     public boolean admits(Message message, Stamp peer, Cycle cycle) {
-        return survey.admits(peer, message, cycle.nowNanos())
-                || (survey.isActive() && gate.bootstrap().isRequested(message));
+        return survey.admits(peer, message, cycle.nowNanos(), listening.lastsAt(cycle.nowNanos()))
+                || (survey.isActive() && election.isRequested(message));
     }
 
     @Override
@@ -207,7 +213,7 @@ public final class SelfManagement implements Duty, MessageFilter {
                             joiner.isAsking(),
                             survey.initialHash(),
                             core.commitIndex(),
-                            gate.stamp(peer).encode(),
+                            history.stamper().stamp(peer).encode(),
                             Optional.of(joiner.heardFrom(peer))));
         }
     }
@@ -215,7 +221,7 @@ public final class SelfManagement implements Duty, MessageFilter {
     private void handle(NodeId from, JoinMessage message, long nowNanos) {
         if (message instanceof GreetingReply answer && answer.incarnation() == incarnation) {
             survey.onAnswer(from, answer);
-            gate.bootstrap().onCommittedHistory(from, answer.historyId());
+            election.onCommittedHistory(from, answer.historyId());
             joiner.onAnswer(from, answer);
             if (core.role() == RaftRole.LEADER) {
                 rivals.onAnswerToLeader(from, answer, nowNanos);
@@ -225,7 +231,7 @@ public final class SelfManagement implements Duty, MessageFilter {
             if (direct) {
                 Stamp stamp = Stamp.of(greeting.stamp());
                 survey.observe(from, stamp, greeting.commitIndex());
-                gate.bootstrap().observe(from, stamp);
+                election.observe(from, stamp);
                 rivals.onGreeting(greeting, nowNanos);
                 answer(greeting);
             }
@@ -252,7 +258,9 @@ public final class SelfManagement implements Duty, MessageFilter {
         String refusal = greeting.joins() && hasData && core.leader().isPresent()
                 ? admission.refusal(greeting).orElse("")
                 : evidence()
-                        .or(() -> survey.objection(greeting))
+                        .or(() -> survey.objectsTo(greeting)
+                                ? Optional.of(surveyHealth.otherMembers())
+                                : Optional.empty())
                         .filter(any -> !hasData)
                         .orElse("");
         send(
@@ -264,7 +272,7 @@ public final class SelfManagement implements Duty, MessageFilter {
                         historyId,
                         refusal,
                         confirmations.confirms(greeting),
-                        survey.last()));
+                        core.last()));
     }
 
     /**
@@ -273,7 +281,7 @@ public final class SelfManagement implements Duty, MessageFilter {
      * entry, because the sender may not know that the entry is committed.
      */
     private long heardOf(Greeting greeting) {
-        long heardOf = gate.evidenceToShare();
+        long heardOf = history.rules().evidenceToShare();
         return survey.hasData()
                         || heardOf == Stamp.of(greeting.stamp()).history().id()
                 ? heardOf
@@ -285,7 +293,7 @@ public final class SelfManagement implements Duty, MessageFilter {
      * stamp, but they obey a refusal.
      */
     private Optional<String> evidence() {
-        long heardOf = gate.bootstrap().heardOf();
+        long heardOf = election.heardOf();
         return heardOf == 0
                 ? Optional.empty()
                 : Optional.of(
@@ -299,8 +307,9 @@ public final class SelfManagement implements Duty, MessageFilter {
 
     private void publishProblems(long nowNanos) {
         List<Problem> found = new ArrayList<>();
-        Optional<Problem> atStart = gate.bootstrapProblem();
-        survey.problem(nowNanos)
+        Optional<Problem> atStart = history.bootstrapHealth().problem();
+        surveyHealth
+                .problem(nowNanos)
                 .filter(any -> atStart.isEmpty() || atStart.get().kind() == Kind.BOOTSTRAP_INCOMPLETE)
                 .or(() -> atStart)
                 .filter(any -> !joiner.isRefused(nowNanos))

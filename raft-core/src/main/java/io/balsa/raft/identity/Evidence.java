@@ -1,16 +1,17 @@
-package io.balsa.raft.runtime.feature.history;
+package io.balsa.raft.identity;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.identity.History;
-import io.balsa.raft.identity.StoreOrigin;
-import io.balsa.raft.runtime.consensus.Stamp;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What an empty node knows of an existing cluster: the id of a committed history (ADR 25). An initial voter hears the id from
  * a node that holds the history, or from another empty node. Any other node takes the id from the leader whose log it begins
- * to copy. Runs on the consensus thread.
+ * to copy.
+ *
+ * <p>Evidence prevents a second history (H3). Nodes 2 and 3 are wiped, and would elect each other as a new cluster beside node 1. Once either
+ * has heard from node 1, it supports no empty candidate. The evidence is stored, because the recovery requires stopping node 1.
  */
 public final class Evidence {
 
@@ -29,15 +30,15 @@ public final class Evidence {
         historyId = storedId;
     }
 
-    long historyId() {
+    public long historyId() {
         return historyId;
     }
 
-    boolean exists() {
+    public boolean exists() {
         return historyId != 0;
     }
 
-    void observe(NodeId from, Stamp peer) {
+    void observe(NodeId from, PeerFacts peer) {
         if (peer.established()) {
             onCommitted(from, peer.history());
         } else if (!exists() && peer.heardOf() != dismissedId) {
@@ -89,9 +90,8 @@ public final class Evidence {
         }
     }
 
-    String describe() {
-        return survivor == null
-                ? "it has heard that the group exists, with history " + History.of(historyId)
-                : "node " + survivor.value() + " has the group's data, with history " + History.of(historyId);
+    /** A node that holds the history, if this process has heard from such a node. */
+    public Optional<NodeId> survivor() {
+        return Optional.ofNullable(survivor);
     }
 }

@@ -1,9 +1,7 @@
-package io.balsa.raft.runtime.feature.history;
+package io.balsa.raft.identity;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.identity.History;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.ForwardedResult;
 import io.balsa.raft.message.Heartbeat;
@@ -14,22 +12,18 @@ import io.balsa.raft.message.RepairReply;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.StateDiverged;
 import io.balsa.raft.message.TimeoutNow;
-import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.storage.LogPosition;
-import java.util.Set;
+import java.util.Collections;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how far a node may trust a peer, from the two history ids (ADR 57). The peer's id comes from the {@link Stamp}, a header
- * that describes a frame's sender. Runs on the consensus thread.
+ * Decides how far a node may trust a peer, from the two history ids (ADR 57).
  *
- * <ul>
- *   <li>A history is <em>established</em> once the entry that holds its id is known to be committed.
- *   <li>Library level 2 requires history ids. The <em>activation</em> is the entry that raised
- *       an existing cluster to that level.
- *   <li>A store is <em>enrolled</em> if it belonged to a member at the activation. Such a store may hold data without a history id.
- * </ul>
+ * <p>Raft takes two entries with the same index and term for equal, which is false across bootstraps (H1). Nodes 2 and 3 are wiped while node 1
+ * is down, and bootstrap again. Their leader would append to the log of node 1, or overwrite it. The ids differ, so node 1 refuses that leader.
+ * The <em>activation</em> below is the entry that raised an existing cluster to library level 2, and gave it an id.
  */
-final class HistoryRules {
+public final class HistoryRules {
 
     enum Verdict {
         /** Ordinary Raft applies. */
@@ -40,19 +34,18 @@ final class HistoryRules {
         FOREIGN
     }
 
-    private final RaftCore core;
-    private final GroupLog log;
-    private final long storeId;
-    private Stamp source = Stamp.ABSENT; // the stamp of the leader whose history this node is still copying
+    private final ServerFacts server;
+    private final HistoryFacts log;
 
-    HistoryRules(RaftCore core, GroupLog log, long storeId) {
-        this.core = core;
+    private @Nullable PeerFacts source; // the stamp of the leader whose history this node is still copying
+
+    HistoryRules(ServerFacts server, HistoryFacts log) {
+        this.server = server;
         this.log = log;
-        this.storeId = storeId;
     }
 
-    Verdict judge(Stamp peer, Message message) {
-        History own = log.latest().history();
+    Verdict judge(PeerFacts peer, Message message) {
+        History own = log.latestHistory();
         History other = peer.history();
         boolean isRival = log.isBootstrapping()
                 && other.exists()
@@ -61,10 +54,10 @@ final class HistoryRules {
         if (isRival && collides(message)) {
             return Verdict.FOREIGN;
         }
-        if (core.role() == RaftRole.LEADER) {
-            source = Stamp.ABSENT;
+        if (server.role() == RaftRole.LEADER) {
+            source = null;
         }
-        if (isCopying() && (other.exists() || source.requiresHistoryIds())) {
+        if (source != null && isCopying() && (other.exists() || source.requiresHistoryIds())) {
             // A forced membership may have ended the history that this node began to copy.
             boolean continuesSource = other.id() == source.history().id()
                     || other.forkFrom(source.history()).filter(this::endsWithin).isPresent();
@@ -73,9 +66,9 @@ final class HistoryRules {
         if (own.id() == other.id()) {
             return Verdict.TRUSTED;
         }
-        boolean requiresIds = log.committed().requiresHistoryIds();
-        boolean enrolled =
-                peer.enrolledStore() == storeId && !log.committed().history().exists();
+        boolean requiresIds = log.requiresHistoryIds();
+        boolean enrolled = peer.enrolledStore() == server.storeId()
+                && !log.committedHistory().exists();
         if (!requiresIds && (!other.exists() || enrolled)) {
             return Verdict.TRUSTED;
         }
@@ -93,8 +86,8 @@ final class HistoryRules {
      * term, if one leader has lost its disk and the other has received the votes that were meant for the lost store.
      * Such a peer may be replying to the other leader.
      */
-    boolean hasRivalFirstEntry(Stamp peer) {
-        History own = log.latest().history();
+    boolean hasRivalFirstEntry(PeerFacts peer) {
+        History own = log.latestHistory();
         return isOriginal(own)
                 && isOriginal(peer.history())
                 && own.id() != peer.history().id();
@@ -108,22 +101,21 @@ final class HistoryRules {
      * Binds this node to the leader's history until the node's own log has committed its id. The node thus cannot copy
      * from two histories at once.
      */
-    void onLeaderMessage(Stamp leader) {
+    public void onLeaderMessage(PeerFacts leader) {
         if (leader.established()
-                && leader.history().id() != log.committed().history().id()) {
+                && leader.history().id() != log.committedHistory().id()) {
             source = leader;
         }
     }
 
-    boolean isCopying() {
-        return !source.isAbsent()
-                && source.history().id() != log.committed().history().id();
+    public boolean isCopying() {
+        return source != null && source.history().id() != log.committedHistory().id();
     }
 
-    private Verdict judgeAgainst(History own, Stamp peer) {
+    private Verdict judgeAgainst(History own, PeerFacts peer) {
         boolean mayCatchUp = !peer.established()
                 || own.forkFrom(peer.history()).isPresent()
-                || (!peer.requiresHistoryIds() && log.latest().enrolledStores().containsValue(peer.storeId()));
+                || (!peer.requiresHistoryIds() && log.isEnrolled(peer.storeId()));
         return mayCatchUp ? Verdict.BEHIND : Verdict.FOREIGN;
     }
 
@@ -132,7 +124,7 @@ final class HistoryRules {
      * holds nothing that the parent can have committed after the fork.
      */
     private boolean endsWithin(LogPosition shared) {
-        return core.lastIndex() <= shared.index() && core.termAt(core.lastIndex()) <= shared.term();
+        return server.lastIndex() <= shared.index() && server.last().term() <= shared.term();
     }
 
     /**
@@ -146,15 +138,15 @@ final class HistoryRules {
                     append.previous().index() > 0 || append.runs().isEmpty()
                             ? append.previous()
                             : new LogPosition(1, append.runs().get(0).term());
-            if (compared.index() > 0 && core.hasEntry(compared)) {
+            if (compared.index() > 0 && server.hasEntry(compared)) {
                 return true;
             }
         }
         if (message instanceof InstallSnapshot install
-                && core.hasEntry(install.snapshot().last())) {
+                && server.hasEntry(install.snapshot().last())) {
             return true;
         }
-        return isFromLeader(message) && message.term() == core.termAt(core.lastIndex());
+        return isFromLeader(message) && message.term() == server.last().term();
     }
 
     /**
@@ -163,13 +155,13 @@ final class HistoryRules {
      * name that node's store as a voter.
      */
     private boolean mayPrecede(History other) {
-        Membership membership = core.membership();
-        boolean voted = membership.storeOf(core.self()) == storeId
-                || (core.membershipIndex() == 0 && membership.voters().equals(Set.of(core.self())));
-        return core.lastIndex() == 0 || (other.upgraded() && !voted);
+        Membership membership = server.membership();
+        boolean voted = membership.storeOf(server.self()) == server.storeId()
+                || (server.membershipIndex() == 0 && membership.voters().equals(Collections.singleton(server.self())));
+        return server.lastIndex() == 0 || (other.upgraded() && !voted);
     }
 
-    static boolean isFromLeader(Message message) {
+    public static boolean isFromLeader(Message message) {
         return message instanceof AppendEntries || message instanceof Heartbeat || message instanceof InstallSnapshot;
     }
 

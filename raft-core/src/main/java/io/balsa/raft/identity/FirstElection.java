@@ -1,0 +1,291 @@
+package io.balsa.raft.identity;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.compact.SmallMap;
+import io.balsa.raft.compact.SmallSet;
+import io.balsa.raft.message.LevelReply;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.message.PreVote;
+import io.balsa.raft.message.PreVoteReply;
+import io.balsa.raft.message.RequestVote;
+import io.balsa.raft.message.RequestVoteReply;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Decides whether an empty initial voter may help to start a history (H3), and collects the stores that its first entry will name.
+ *
+ * <table>
+ *   <caption>What each kind of bootstrap requires. {@link Evidence} of an existing history forbids all three.</caption>
+ *   <tr><th>kind</th><th>who starts it</th><th>what the candidate needs beside a majority</th><th>empty seats</th></tr>
+ *   <tr><td>automatic</td><td>any voter</td><td>every member has replied or is unreachable, or time is up</td><td>for silent voters</td></tr>
+ *   <tr><td>self-managed</td><td>any voter</td><td>the same, and a {@link BootstrapSurvey} by each participant</td><td>none</td></tr>
+ *   <tr><td>explicit</td><td>an {@link OperatorBootstrap}</td><td>a vote from the surveyed store of every voter</td><td>none</td></tr>
+ * </table>
+ *
+ * <p>The candidate's core sees no vote until that condition holds. Nodes 2 and 3 are wiped, and node 1 is slow to reply. Without the wait, the
+ * two would elect a leader before either has heard of the history on node 1. In a new cluster, they would leave the seat of node 1 empty.
+ */
+public final class FirstElection {
+
+    /** How many election timeouts an automatic bootstrap waits for a member that neither replies nor is reported unreachable. */
+    private static final int PATIENCE_TIMEOUTS = 2;
+
+    private final ServerFacts server;
+
+    private final Evidence evidence;
+    private final boolean explicit;
+    private final long patienceNanos;
+    private final Map<NodeId, Long> stores = new SmallMap<>(); // the other members' store ids, as last reported
+    private final Set<NodeId> unreachable = new SmallSet<>();
+    private final Map<NodeId, RequestVoteReply> heldVotes = new TreeMap<>();
+    private OptionalLong firstHeldNanos = OptionalLong.empty();
+    private long requestedTerm; // the term of this node's election for an operator's bootstrap; 0 if there was none
+    private boolean requested; // this node has campaigned or voted in an operator's bootstrap
+    private long sharedHistory; // the history id that this process has sent to the other members as evidence
+
+    FirstElection(ServerFacts server, Evidence evidence, boolean explicit, long timeoutNanos) {
+        this.server = server;
+        this.evidence = evidence;
+        this.explicit = explicit;
+        patienceNanos = PATIENCE_TIMEOUTS * timeoutNanos;
+    }
+
+    /**
+     * Whether an empty voter campaigns by itself. Evidence normally stops a bootstrap because the votes are dropped. A sole voter needs no
+     * votes, so it must not campaign at all.
+     */
+    public static boolean isAutomatic(boolean explicit, StoreOrigin origin, Membership initial) {
+        return !explicit && !(initial.voters().size() == 1 && origin.heardOf() != 0);
+    }
+
+    boolean isActive() {
+        return server.lastIndex() == 0 && server.membership().isVoter(server.self());
+    }
+
+    /**
+     * The id of the existing history that this node has heard of, as long as the node is an empty voter; otherwise 0.
+     */
+    public long heardOf() {
+        return isActive() ? evidence.historyId() : 0;
+    }
+
+    /**
+     * Saves new evidence, and returns the members to send it to. With the automatic bootstrap, the members get it in reply to their pre-votes
+     * instead. A node that has a leader saves its evidence too, because the leader may fail before it sends any entry.
+     */
+    public List<NodeId> spreadEvidence() {
+        if (!isActive()) {
+            return List.of();
+        }
+        evidence.save();
+        if (!explicit || server.leader().isPresent() || !evidence.exists() || evidence.historyId() == sharedHistory) {
+            return List.of();
+        }
+        sharedHistory = evidence.historyId();
+        return server.membership().members().keySet().stream()
+                .filter(id -> !id.equals(server.self()))
+                .toList();
+    }
+
+    /** Whether this node is empty, and will not bootstrap without an operator. */
+    public boolean holdsBack() {
+        return isActive() && (explicit || evidence.exists());
+    }
+
+    /** Whether an operator has asked for the bootstrap that is under way. If so, no other check applies. */
+    public boolean isRequested(Message message) {
+        return requested || isRequestedElection(message);
+    }
+
+    /** Whether the message is the vote request of an operator's bootstrap. */
+    public static boolean isRequestedElection(Message message) {
+        return message instanceof RequestVote request && request.cause() == RequestVote.Cause.BOOTSTRAP;
+    }
+
+    /** Learns from a peer's stamp, whatever message carried it. */
+    public void observe(NodeId from, PeerFacts peer) {
+        if (!isActive()) {
+            return;
+        }
+        evidence.observe(from, peer);
+        if (!peer.isAbsent()) {
+            onStore(from, peer.storeId());
+        }
+    }
+
+    /** Learns that a peer holds the committed history with this id. An id of 0 means that the peer holds none. */
+    public void onCommittedHistory(NodeId from, long historyId) {
+        if (isActive()) {
+            evidence.onCommitted(from, History.of(historyId));
+        }
+    }
+
+    /** Saves the evidence before the leader's entries are appended, because only an empty store can save evidence. */
+    void beforeFirstEntries(PeerFacts leader) {
+        if (!isActive() && leader.established()) {
+            evidence.onCopying(leader.history());
+        }
+        evidence.save();
+    }
+
+    void observe(PeerFacts peer, Message message) {
+        if (!isActive()) {
+            return;
+        }
+        if (isRequestedElection(message)) {
+            if (peer.report() instanceof Report.GivenUp givenUp) {
+                evidence.dismiss(givenUp.historyId());
+            }
+            requested |= !evidence.exists();
+        }
+        observe(message.from(), peer);
+        if (message instanceof RequestVoteReply vote) {
+            onStore(vote.from(), vote.storeId());
+        } else if (peer.isAbsent() && message instanceof LevelReply) {
+            // A release without stamps reveals its store id only in a vote, so do not wait for the id.
+            onUnreachable(message.from());
+        }
+    }
+
+    /**
+     * Records a member's store id, except during the election of an operator's bootstrap. That election keeps the store
+     * ids from its survey, because those cannot have come from a late message.
+     */
+    private void onStore(NodeId peer, long storeId) {
+        if (server.membership().contains(peer) && !isInRequestedElection()) {
+            stores.put(peer, storeId);
+        }
+    }
+
+    public void onUnreachable(NodeId peer) {
+        if (isActive() && server.membership().contains(peer)) {
+            unreachable.add(peer);
+        }
+    }
+
+    /** Whether the core may see the message now. A granted vote is held back until {@link #takeVotes} returns it. */
+    public boolean admits(Message message) {
+        if (!isActive()) {
+            return true;
+        }
+        boolean allowed = !explicit || isRequestedElection(message) || isInRequestedElection();
+        if ((evidence.exists() || !allowed) && supportsEmptyLog(message)) {
+            return false;
+        }
+        if (message instanceof RequestVoteReply vote
+                && vote.granted()
+                && vote.term() == server.currentTerm()
+                && server.membership().isVoter(vote.from())) {
+            heldVotes.put(vote.from(), vote);
+            return false;
+        }
+        return true;
+    }
+
+    /**
+     * Whether the message could help a candidate with an empty log to win an election. Once a majority has stored a
+     * committed entry, such a candidate can win only with the votes of nodes that have lost their logs.
+     */
+    static boolean supportsEmptyLog(Message message) {
+        return (message instanceof RequestVoteReply vote && vote.granted())
+                || (message instanceof PreVoteReply preVote && preVote.granted())
+                || (message instanceof RequestVote request && request.last().index() == 0)
+                || (message instanceof PreVote question && question.last().index() == 0);
+    }
+
+    /**
+     * Begins an operator's bootstrap. The core must start its election next.
+     *
+     * @param surveyed the members' store ids; every member has just reported that it is empty
+     * @param despite the id of a history that the operator has given up; 0 if there is none
+     */
+    void request(Map<NodeId, Long> surveyed, long despite) {
+        evidence.dismiss(despite);
+        requested = true;
+        requestedTerm = server.currentTerm() + 1;
+        stores.clear();
+        stores.putAll(surveyed);
+    }
+
+    boolean isInRequestedElection() {
+        return server.currentTerm() == requestedTerm && server.role() == RaftRole.CANDIDATE;
+    }
+
+    /**
+     * The members that must reply before the held votes are released. Learners are included, because a learner may hold
+     * the only copy of the data.
+     */
+    public List<NodeId> awaited() {
+        return heldVotes.isEmpty() ? List.of() : unheard();
+    }
+
+    private List<NodeId> unheard() {
+        return server.membership().members().keySet().stream()
+                .filter(id -> !id.equals(server.self()) && !isAccountedFor(id))
+                .toList();
+    }
+
+    /**
+     * Whether the candidate need not wait for this member any longer. An operator's bootstrap needs a vote from the
+     * surveyed store of every voter. That vote also shows that the voter has dismissed its evidence.
+     */
+    private boolean isAccountedFor(NodeId member) {
+        if (!isInRequestedElection() || !server.membership().isVoter(member)) {
+            return stores.containsKey(member) || unreachable.contains(member);
+        }
+        RequestVoteReply vote = heldVotes.get(member);
+        if (vote != null && stores.getOrDefault(member, 0L) == 0) {
+            stores.put(member, vote.storeId()); // the survey has no store id for a release without stamps
+        }
+        return vote != null && vote.storeId() == stores.getOrDefault(member, 0L);
+    }
+
+    /**
+     * Whether the held votes must wait for more members. The time limit needs no timer: a candidate whose votes are
+     * held starts another election.
+     */
+    private boolean mustWait(long nowNanos) {
+        if (unheard().isEmpty()) {
+            return false;
+        }
+        if (firstHeldNanos.isEmpty()) {
+            firstHeldNanos = OptionalLong.of(nowNanos);
+        }
+        return isInRequestedElection() || nowNanos - firstHeldNanos.getAsLong() < patienceNanos;
+    }
+
+    /** Drops what this server no longer needs. Returns whether any votes are still held back. */
+    public boolean retainVotes() {
+        if (server.commitIndex() > 0 && !stores.isEmpty()) {
+            stores.clear(); // the log never becomes empty again
+        }
+        if (!heldVotes.isEmpty()) {
+            heldVotes
+                    .values()
+                    .removeIf(vote -> vote.term() != server.currentTerm() || !isActive() || evidence.exists());
+        }
+        return !heldVotes.isEmpty();
+    }
+
+    /** The {@linkplain #retainVotes retained} votes, once no member is awaited any more; otherwise none. */
+    public List<RequestVoteReply> takeVotes(long nowNanos) {
+        if (mustWait(nowNanos)) {
+            return List.of();
+        }
+        List<RequestVoteReply> votes = List.copyOf(heldVotes.values());
+        heldVotes.clear();
+        return votes;
+    }
+
+    /** The stores that this server's first entry must name. */
+    public Map<NodeId, Long> stores() {
+        return Collections.unmodifiableMap(stores);
+    }
+}

@@ -1,0 +1,73 @@
+package io.balsa.raft.runtime.feature.history;
+
+import io.balsa.raft.ChangeRefusedException;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.cluster.ChangeRefusal;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.identity.History;
+import io.balsa.raft.identity.OperatorBootstrap;
+import io.balsa.raft.identity.Refusal;
+import io.balsa.raft.runtime.agent.NodeLog;
+import io.balsa.raft.runtime.consensus.Stamp;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+
+/** Turns the refusal of an operator's bootstrap into the exception for that operator. */
+record BootstrapFailures(RaftCore core, OperatorBootstrap request, SortedMap<NodeId, Stamp> replies) {
+
+    private static final int MAX_LISTED = 20;
+
+    RaftException of(Refusal<OperatorBootstrap.Reason> refusal) {
+        NodeId id = refusal.nodes().isEmpty() ? core.self() : refusal.nodes().get(0);
+        Stamp stamp = Objects.requireNonNullElse(replies.get(id), Stamp.ABSENT);
+        String node = "node " + id.value();
+        return switch (refusal.reason()) {
+            case THIS_NODE_HAS_DATA -> refused(ChangeRefusal.HISTORY_EXISTS, node + " has the cluster's data");
+            case NOT_A_VOTER -> refused(ChangeRefusal.NOT_A_VOTER, node + " is not an initial voter");
+            case MEMBERS_HAVE_DATA ->
+                refused(ChangeRefusal.HISTORY_EXISTS, node + " has the data of history " + stamp.history());
+            case MEMBERS_HAVE_EVIDENCE ->
+                refused(
+                        ChangeRefusal.HISTORY_EXISTS,
+                        node + " has heard of a cluster with history " + History.of(request.evidenceOf(id, stamp))
+                                + "; start the nodes that have its data or, if that data is lost or unwanted, bootstrap despite this history");
+            case LISTS_DIFFER ->
+                refused(ChangeRefusal.MEMBERSHIP_HAS_CHANGED, describeDifference(request.byMemberList(replies)));
+            case MEMBERS_SILENT ->
+                refused(
+                        ChangeRefusal.MEMBER_SILENT,
+                        NodeLog.named(refusal.nodes())
+                                + " did not reply; start all initial members, and check their addresses and credentials");
+            case MEMBERS_HAVE_FIRST_ENTRY ->
+                refused(
+                        ChangeRefusal.HISTORY_EXISTS,
+                        "an earlier bootstrap has not finished, and its first entry is on "
+                                + NodeLog.named(refusal.nodes())
+                                + "; start the members that took part in it or, if their disks are lost, empty the directories that hold this entry");
+            case TIMED_OUT ->
+                new OutcomeUnknownException(
+                        "the bootstrap did not finish in time; check the health of the initial members, and repeat it");
+        };
+    }
+
+    private String describeDifference(List<List<NodeId>> lists) {
+        List<NodeId> differing =
+                lists.stream().skip(1).flatMap(List::stream).sorted().toList();
+        List<String> own = core.membership().members().values().stream()
+                .limit(MAX_LISTED)
+                .map(member -> member.id().value() + "=" + member.address())
+                .toList();
+        return "the initial members of " + NodeLog.named(differing) + " differ from those of "
+                + NodeLog.named(lists.get(0))
+                + "; node " + core.self().value() + " lists " + own
+                + ". Restart the nodes with the same voters, learners"
+                + " and addresses; a node that reaches a member at another address needs an address override";
+    }
+
+    private static RaftException refused(ChangeRefusal reason, String cause) {
+        return new ChangeRefusedException(reason, "cannot bootstrap: " + cause);
+    }
+}

@@ -1,0 +1,12 @@
+package io.balsa.raft.runtime.feature.history;
+
+import io.balsa.raft.identity.IdentityRules;
+
+/** The parts of this feature that the replica's other parts use. */
+public record HistoryParts(
+        IdentityRules rules,
+        Stamper stamper,
+        HistoryProbes probes,
+        HistoryGate gate,
+        BootstrapGuard guard,
+        BootstrapHealth bootstrapHealth) {}

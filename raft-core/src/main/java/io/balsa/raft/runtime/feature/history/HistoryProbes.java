@@ -1,0 +1,110 @@
+package io.balsa.raft.runtime.feature.history;
+
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.identity.IdentityRules;
+import io.balsa.raft.message.HistoryRefusal;
+import io.balsa.raft.message.LeaderProbe;
+import io.balsa.raft.message.LevelProbe;
+import io.balsa.raft.message.LevelReply;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.message.MessageCodec;
+import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
+import io.balsa.raft.transport.Transport;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Sends and answers the {@link io.balsa.raft.message.HistoryMessage}s, with which nodes show each other their stamps. Runs on the consensus thread. */
+public final class HistoryProbes {
+
+    private final RaftCore core;
+    private final IdentityRules rules;
+    private final PeerLinks links;
+    private final Stamper stamper;
+    private final Transport transport;
+    private long nextRoundNanos;
+
+    public HistoryProbes(
+            RaftCore core, IdentityRules rules, PeerLinks links, Stamper stamper, Transport transport, long nowNanos) {
+        this.core = core;
+        this.rules = rules;
+        this.links = links;
+        this.stamper = stamper;
+        this.transport = transport;
+        nextRoundNanos = nowNanos;
+    }
+
+    void answer(LevelProbe probe) {
+        IdentityRules.Answer answer = rules.answer(probe);
+        Stamp stamp = stamper.stamp(probe.from()).withHeardOf(answer.heardOf()).with(answer.report());
+        send(
+                probe.from(),
+                MessageCodec.encode(stamp.encode().array(), new LevelReply(core.self(), probe.from(), probe.nonce())));
+    }
+
+    /**
+     * Probes the members that a bootstrap or an empty seat waits for. Also probes members of an unknown or older release, which may be silent
+     * because they cannot decode stamps.
+     */
+    public void poll(boolean hasHistory, long nowNanos) {
+        for (NodeId member : rules.election().awaited()) {
+            probeIfDue(member, LevelProbe.NO_SURVEY);
+        }
+        for (NodeId voter : rules.seatProbes().recipients()) {
+            probeIfDue(voter, rules.seatProbes().nonce());
+        }
+        boolean passive = core.role() == RaftRole.FOLLOWER || core.role() == RaftRole.LEARNER;
+        if (nowNanos - nextRoundNanos < 0 || passive || !hasHistory) {
+            return;
+        }
+        nextRoundNanos = nowNanos + links.probeIntervalNanos();
+        for (NodeId member : core.membership().members().keySet()) {
+            if (!member.equals(core.self()) && !links.isKnownToStamp(member)) {
+                probeIfDue(member, LevelProbe.NO_SURVEY);
+            }
+        }
+    }
+
+    void probeIfDue(NodeId peer, long nonce) {
+        if (links.takeProbeTurn(peer)) {
+            probe(peer, nonce);
+        }
+    }
+
+    void probe(NodeId peer, long nonce) {
+        send(peer, MessageCodec.encode(new LevelProbe(core.self(), peer, nonce)));
+    }
+
+    void askForLeader(NodeId peer) {
+        send(peer, MessageCodec.encode(new LeaderProbe(core.self(), peer)));
+    }
+
+    void showStampIfDue(NodeId peer) {
+        if (links.takeNoticeTurn(peer)) {
+            showStamp(peer);
+        }
+    }
+
+    void showStamp(NodeId peer) {
+        sendStamped(new LevelReply(core.self(), peer, LevelProbe.NO_SURVEY));
+    }
+
+    void refuseIfDue(NodeId peer) {
+        if (links.takeNoticeTurn(peer)) {
+            sendStamped(new HistoryRefusal(core.self(), peer));
+        }
+    }
+
+    void sendStamped(Message message) {
+        send(message.to(), MessageCodec.encode(stamper.noticeFor(message.to()), message));
+    }
+
+    private void send(NodeId peer, List<ByteBuffer> parts) {
+        transport.send(peer, new Frame(Sender.GROUP, Lane.URGENT, parts));
+        transport.flush();
+    }
+}
