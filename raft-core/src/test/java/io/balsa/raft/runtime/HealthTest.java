@@ -16,6 +16,7 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.EventType;
 import io.balsa.raft.event.RaftEvent;
+import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
@@ -278,6 +279,27 @@ class HealthTest {
             block(1);
 
             assertThat(targets).isCompletedWithValue(List.of(THREE, TWO));
+        }
+    }
+
+    @Test
+    void aLeaderWhoseFirstCommitWasSlowIsReadyOnlyOnceItCanConfirmReads() {
+        try (SteppedCluster slow =
+                new SteppedCluster(3, SteppedNode.config().checkQuorum(false).build())) {
+            slow.loses = AppendEntries.class::isInstance;
+            RaftNode leader = slow.node(slow.awaitLeader());
+            slow.advance(SteppedNode.config().build().silenceThreshold().plusSeconds(1));
+            assertThat(leader.health().has(RaftHealth.Kind.BEHIND)).isTrue();
+
+            slow.loses = HeartbeatReply.class::isInstance;
+            List.copyOf(slow.lost).forEach(slow::deliver);
+            slow.advance(Duration.ofMillis(300));
+            assertThat(leader.status().commitIndex()).isPositive();
+            assertThat(leader.health().ready()).isFalse();
+
+            slow.loses = message -> false;
+            slow.advance(Duration.ofSeconds(1));
+            assertThat(leader.health().ready()).isTrue();
         }
     }
 }

@@ -38,7 +38,8 @@ public final class LagMonitor implements Duty {
     private long lastRead;
     private long electedNanos;
     private boolean awaitedFirstCommit;
-    private volatile boolean cannotCommit;
+    private long roundBeforeCommit;
+    private volatile boolean cannotServe;
 
     /** @param thresholdNanos the lag that health reports */
     public LagMonitor(
@@ -92,12 +93,17 @@ public final class LagMonitor implements Duty {
         }
         unreplicated.update(core.lastIndex(), replicatedIndex, cycle.nowNanos());
 
-        // A leader answers no read before it has committed an entry of its term.
+        // A leader answers no read before it has committed in its term, and a quorum has confirmed a later round.
         boolean awaitsFirstCommit =
                 core.role() == RaftRole.LEADER && core.termAt(core.commitIndex()) != core.currentTerm();
         electedNanos = awaitedFirstCommit ? electedNanos : cycle.nowNanos();
         awaitedFirstCommit = awaitsFirstCommit;
-        cannotCommit = awaitsFirstCommit && cycle.nowNanos() - electedNanos >= thresholdNanos;
+        if (awaitsFirstCommit) {
+            roundBeforeCommit = core.heartbeatRound();
+            cannotServe = cycle.nowNanos() - electedNanos >= thresholdNanos;
+        } else if (cannotServe) {
+            cannotServe = core.role() == RaftRole.LEADER && !core.hasLedAfter(roundBeforeCommit);
+        }
 
         // A node that is not ready gets no reads, so it must find out by itself when they work again.
         if (catchUp.readsTimeOut() && !requests.isReading(lastRead)) {
@@ -133,9 +139,9 @@ public final class LagMonitor implements Duty {
                             ? entries + " committed entries are not applied yet"
                             : "its log lacks committed entries; check its disk and its link to the leader"));
         }
-        if (cannotCommit) {
+        if (cannotServe) {
             return Optional.of(
-                    "this leader has committed nothing since its election; check its followers' disks and links");
+                    "this leader has been unable to serve since its election; check its followers' disks and links");
         }
         return catchUp.readsTimeOut()
                 ? Optional.of("the leader does not confirm this server's reads; check the link to the leader")
