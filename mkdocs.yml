@@ -76,6 +76,7 @@ nav:
   - Internals:
       - internals/architecture.md
       - Contributing: repository/CONTRIBUTING.md
+      - internals/lost-disks.md
       - internals/verification.md
       - internals/simulator.md
       - internals/invariants.md

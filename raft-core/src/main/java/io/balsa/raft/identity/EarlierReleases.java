@@ -40,7 +40,13 @@ final class EarlierReleases {
         }
     }
 
-    /** No single voter can vouch for the seat, because the log names no voter's store. All the others must do so. */
+    /**
+     * No single voter can vouch for the seat, because the log names no voter's store. All the others must do so, and one store must have taken
+     * part in the bootstrap. Otherwise three partial copies could elect a leader, while a later member holds the write.
+     *
+     * <p>That store need not be the candidate's, so a late starter can lead. Nodes 2 and 3 bootstrap, node 1 starts late and gets ahead of node 3,
+     * and node 2 is wiped. Node 1 heard of the history while it was empty, like a wiped node. But it has the longest log, and node 3 is original.
+     */
     boolean confirmsSeat() {
         if (!namesNoStore()) {
             return false;

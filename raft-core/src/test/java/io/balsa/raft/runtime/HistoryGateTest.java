@@ -14,6 +14,7 @@ import io.balsa.raft.RaftHealth;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.core.Readiness;
 import io.balsa.raft.identity.History;
+import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.message.Message;
@@ -40,6 +41,15 @@ final class HistoryGateTest {
 
         assertThat(node.status().lastIndex()).isEqualTo(1);
         assertThat(node.node.health().has(RaftHealth.Kind.FOREIGN_HISTORY)).isTrue();
+    }
+
+    @Test
+    void countsNoAcknowledgementOfAnotherFirstEntry() {
+        receive(History.of(7), new AppendEntriesAccepted(1, TWO, ONE, 1, 0));
+        assertThat(node.status().commitIndex()).isZero();
+
+        node.acknowledge();
+        assertThat(node.status().commitIndex()).isPositive();
     }
 
     @Test
