@@ -11,6 +11,7 @@ import io.balsa.raft.LeadershipListener;
 import io.balsa.raft.Levels;
 import io.balsa.raft.MemberStatus;
 import io.balsa.raft.MembershipAdmin;
+import io.balsa.raft.NodeRequests;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.PipelineConfig;
 import io.balsa.raft.ProposalRefusedException;
@@ -50,6 +51,8 @@ import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.runtime.health.TransportChecks;
 import io.balsa.raft.runtime.request.ApplyFailure;
 import io.balsa.raft.runtime.request.CommandCheck;
+import io.balsa.raft.runtime.request.Completion;
+import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.Diagnosable;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.RemoteIntake;
@@ -106,6 +109,7 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
     private final Placement placement;
     private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
     private final StateMeter stateMeter;
+    private final Requests requests = new Requests(Completion.ON_EXECUTOR);
     private final Termination terminated = new Termination();
     private final Startup startup = new Startup("node");
     private final Object lifecycle = new Object(); // held by start and close only, never by an agent
@@ -398,17 +402,16 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
 
     @Override
     public CompletableFuture<Applied> propose(byte[] command) {
-        Objects.requireNonNull(command, "command");
-        return propose(new Proposal(command));
+        return requests.propose(command);
     }
 
     @Override
     public CompletableFuture<Applied> proposeInTerm(long term, byte[] command) {
         Objects.requireNonNull(command, "command");
-        return propose(Proposal.inTerm(term, command));
+        return submit(Proposal.inTerm(term, command), null);
     }
 
-    private CompletableFuture<Applied> propose(Proposal proposal) {
+    private CompletableFuture<Applied> submit(Proposal proposal, @Nullable DeferredWakeups wakeups) {
         Optional<ProposalRefusedException> unfit = commandCheck.refusalOf(proposal.kind(), proposal.command());
         if (unfit.isPresent()) {
             meter.onRefused(unfit.get().reason());
@@ -419,7 +422,7 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
             if (refusal.isPresent()) {
                 return CompletableFuture.failedFuture(refusal.get());
             }
-            return node.propose(proposal)
+            return node.propose(proposal, wakeups)
                     ? proposal.future()
                     : CompletableFuture.failedFuture(overloaded("pending commands exceed maxPendingBytes"));
         });
@@ -427,13 +430,18 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
 
     @Override
     public SessionChannel sessions() {
-        return request -> map(propose(new Proposal(EntryKind.SESSION, request)), Applied::result);
+        return requests.sessions();
     }
 
     @Override
-    public SessionChannel remoteSessions() {
-        return request -> map(
-                propose(new Proposal(EntryKind.SESSION, request).queueAs(Proposal.Queueing.RETRIED)), Applied::result);
+    public NodeRequests direct() {
+        return new Requests(Completion.DIRECT);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> proposeRemote(byte[] request, DeferredWakeups wakeups) {
+        Proposal proposal = new Proposal(EntryKind.SESSION, request, Completion.DIRECT);
+        return map(submit(proposal.queueAs(Proposal.Queueing.RETRIED), wakeups), Applied::result);
     }
 
     /** Unlike {@code thenApply}, does not wrap a failure in a {@code CompletionException}. */
@@ -447,12 +455,7 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
 
     @Override
     public CompletableFuture<byte[]> query(ReadPolicy policy, long minIndex, byte[] query) {
-        Objects.requireNonNull(query, "query");
-        QueryHandler handler = queryHandler();
-        return read(
-                policy,
-                minIndex,
-                () -> Objects.requireNonNull(handler.query(query), "the query handler returned null"));
+        return requests.query(policy, minIndex, query);
     }
 
     private QueryHandler queryHandler() {
@@ -464,24 +467,23 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
 
     @Override
     public CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
-        WatchedQuery watched = new WatchedQuery(queryHandler(), query);
-        byte[] digest = Watch.digest(Objects.requireNonNull(known, "known"));
-        return watch(new Watch.Request<>(watched, digest, deadlineAfter(maxWait), byte[]::clone, known));
+        return requests.awaitChange(query, known, maxWait);
     }
 
     @Override
     public CompletableFuture<Optional<byte[]>> awaitDigestChange(
             Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait) {
         WatchedQuery watched = new WatchedQuery(handler.orElseGet(this::queryHandler), query);
-        return watch(new Watch.Request<>(watched, knownDigest, deadlineAfter(maxWait), Optional::of, Optional.empty()));
+        return watch(new Watch.Request<>(
+                watched, knownDigest, deadlineAfter(maxWait), Optional::of, Optional.empty(), Completion.DIRECT));
     }
 
     @Override
     public CompletableFuture<Optional<byte[]>> awaitDigestChangeFrom(
             long index, Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait) {
         WatchedQuery watched = new WatchedQuery(handler.orElseGet(this::queryHandler), query);
-        Watch.Request<Optional<byte[]>> request =
-                new Watch.Request<>(watched, knownDigest, deadlineAfter(maxWait), Optional::of, Optional.empty());
+        Watch.Request<Optional<byte[]>> request = new Watch.Request<>(
+                watched, knownDigest, deadlineAfter(maxWait), Optional::of, Optional.empty(), Completion.DIRECT);
         return watch(ReadPolicy.LOCAL, node -> node.watchFrom(index, request));
     }
 
@@ -512,24 +514,22 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
 
     @Override
     public <T> CompletableFuture<T> read(ReadPolicy policy, long minIndex, Supplier<T> query) {
-        Objects.requireNonNull(policy, "policy");
-        Objects.requireNonNull(query, "query");
-        return submitRead(policy, minIndex, index -> query.get());
+        return requests.read(policy, minIndex, query);
     }
 
     @Override
     public CompletableFuture<Long> readIndex() {
-        return submitRead(ReadPolicy.LINEARIZABLE, 0, index -> index);
+        return requests.submitRead(ReadPolicy.LINEARIZABLE, 0, index -> index);
     }
 
     @Override
     public CompletableFuture<Void> barrier() {
-        return submitRead(ReadPolicy.LINEARIZABLE, 0, index -> null);
+        return requests.submitRead(ReadPolicy.LINEARIZABLE, 0, index -> null);
     }
 
     @Override
     public CompletableFuture<Long> awaitApplied(long index) {
-        return submitRead(ReadPolicy.LOCAL, index, applied -> index);
+        return requests.submitRead(ReadPolicy.LOCAL, index, applied -> index);
     }
 
     @Override
@@ -541,10 +541,56 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
         return read;
     }
 
-    private <T> CompletableFuture<T> submitRead(ReadPolicy policy, long minIndex, LongFunction<T> query) {
-        meter.onRead(policy);
-        return serve(node -> node.read(policy, minIndex, query)
-                .orElseGet(() -> CompletableFuture.failedFuture(overloaded("too many pending reads"))));
+    /** The proposals and reads whose futures complete in one way. */
+    private final class Requests implements NodeRequests {
+
+        private final Completion completion;
+
+        Requests(Completion completion) {
+            this.completion = completion;
+        }
+
+        @Override
+        public CompletableFuture<Applied> propose(byte[] command) {
+            Objects.requireNonNull(command, "command");
+            return submit(new Proposal(EntryKind.COMMAND, command, completion), null);
+        }
+
+        @Override
+        public SessionChannel sessions() {
+            return request -> map(submit(new Proposal(EntryKind.SESSION, request, completion), null), Applied::result);
+        }
+
+        @Override
+        public <T> CompletableFuture<T> read(ReadPolicy policy, long minIndex, Supplier<T> query) {
+            Objects.requireNonNull(policy, "policy");
+            Objects.requireNonNull(query, "query");
+            return submitRead(policy, minIndex, index -> query.get());
+        }
+
+        @Override
+        public CompletableFuture<byte[]> query(ReadPolicy policy, long minIndex, byte[] query) {
+            Objects.requireNonNull(query, "query");
+            QueryHandler handler = queryHandler();
+            return read(
+                    policy,
+                    minIndex,
+                    () -> Objects.requireNonNull(handler.query(query), "the query handler returned null"));
+        }
+
+        @Override
+        public CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
+            WatchedQuery watched = new WatchedQuery(queryHandler(), query);
+            byte[] digest = Watch.digest(Objects.requireNonNull(known, "known"));
+            return watch(
+                    new Watch.Request<>(watched, digest, deadlineAfter(maxWait), byte[]::clone, known, completion));
+        }
+
+        <T> CompletableFuture<T> submitRead(ReadPolicy policy, long minIndex, LongFunction<T> query) {
+            meter.onRead(policy);
+            return serve(node -> node.read(policy, minIndex, query, completion)
+                    .orElseGet(() -> CompletableFuture.failedFuture(overloaded("too many pending reads"))));
+        }
     }
 
     @Override

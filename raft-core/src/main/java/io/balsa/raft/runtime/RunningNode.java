@@ -34,6 +34,8 @@ import io.balsa.raft.runtime.consensus.AdminRequest;
 import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.health.HealthCheck;
+import io.balsa.raft.runtime.request.Completion;
+import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.ReadSlots;
@@ -49,6 +51,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A started replica. It admits requests and frames, and passes them to the parts that {@link ReplicaAssembly} has
@@ -175,18 +178,19 @@ public final class RunningNode implements Transport.Receiver {
     }
 
     /** Queues the proposal; returns false if the byte budget is exhausted. */
-    boolean propose(Proposal proposal) {
+    boolean propose(Proposal proposal, @Nullable DeferredWakeups wakeups) {
         if (replica.budgets.unsynced().isCrowdedOut()
                 || !replica.commandCheck.reserve(proposal, replica.budgets.pending())) {
             return false;
         }
-        replica.consensus.propose(proposal);
+        replica.consensus.propose(proposal, wakeups);
         return true;
     }
 
     /** Queues a read, without a timeout; empty if no slot is free. */
-    <T> Optional<CompletableFuture<T>> read(ReadPolicy policy, long minIndex, LongFunction<T> query) {
-        Optional<ReadSlots.Slot<T>> slot = replica.readSlots.tryAcquire();
+    <T> Optional<CompletableFuture<T>> read(
+            ReadPolicy policy, long minIndex, LongFunction<T> query, Completion completion) {
+        Optional<ReadSlots.Slot<T>> slot = replica.readSlots.tryAcquire(completion);
         if (slot.isEmpty()) {
             return Optional.empty();
         }
@@ -240,7 +244,7 @@ public final class RunningNode implements Transport.Receiver {
      * receives the applied index, which is higher if the node had already passed the index.
      */
     <T> Optional<CompletableFuture<T>> readExactly(long index, LongFunction<T> query) {
-        Optional<ReadSlots.Slot<T>> slot = replica.readSlots.tryAcquire();
+        Optional<ReadSlots.Slot<T>> slot = replica.readSlots.tryAcquire(Completion.ON_EXECUTOR);
         slot.ifPresent(future -> replica.apply.readExactly(new PendingRead<>(
                 due -> query.apply(replica.apply.appliedIndex()), future, future::release, index, false)));
         return slot.map(future -> future);

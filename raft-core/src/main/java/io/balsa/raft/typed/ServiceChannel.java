@@ -22,6 +22,24 @@ public interface ServiceChannel {
         return propose(command);
     }
 
+    /**
+     * Like {@link #propose}, with a short watch that starts once the command is applied. The channel must answer or end the follow-up in
+     * bounded time. The default implementation ends it and calls {@link #propose}, so a channel that wraps another should forward this
+     * call, unless it rewrites commands, queries or results.
+     */
+    default CompletableFuture<Applied> proposeAndFollow(byte[] command, FollowUp followUp) {
+        followUp.end();
+        return propose(command);
+    }
+
+    /**
+     * A view of this channel whose futures do not wait for the application's callbacks; see {@link RaftNode#direct}. Callbacks on them
+     * must never block. The default implementation returns this channel, so a channel that wraps another should wrap that one's view.
+     */
+    default ServiceChannel direct() {
+        return this;
+    }
+
     /** Runs a query, taking ownership of the array; see {@link RaftNode#query}. */
     CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query);
 

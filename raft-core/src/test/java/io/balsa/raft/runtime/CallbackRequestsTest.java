@@ -113,7 +113,7 @@ class CallbackRequestsTest {
         var unused = appendsOf(1, () -> {
             node.close();
             Proposal late = new Proposal(SteppedNode.bytes("late"));
-            answered.add(running.propose(late) && late.future().isDone());
+            answered.add(running.propose(late, null) && late.future().isDone());
         });
 
         assertThat(answered).startsWith(true);

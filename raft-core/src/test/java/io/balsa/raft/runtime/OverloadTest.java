@@ -19,6 +19,7 @@ import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.session.SessionRequest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -121,15 +122,10 @@ class OverloadTest {
         run(3000, 0);
 
         List<CompletableFuture<byte[]>> remote = IntStream.range(0, 500)
-                .mapToObj(i -> cluster.server(leader)
-                        .node
-                        .remoteSessions()
-                        .propose(new SessionRequest.KeepAlive(1, 0).encode()))
+                .mapToObj(i -> proposeRemote(cluster.server(leader).node, new SessionRequest.KeepAlive(1, 0).encode()))
                 .toList();
-        CompletableFuture<byte[]> ofOtherClient = cluster.server(leader)
-                .node
-                .remoteSessions()
-                .propose(new SessionRequest.Command(7, 1, 0, ByteBuffer.allocate(1)).encode());
+        CompletableFuture<byte[]> ofOtherClient = proposeRemote(
+                cluster.server(leader).node, new SessionRequest.Command(7, 1, 0, ByteBuffer.allocate(1)).encode());
         run(4000, 0);
 
         assertAllSucceededInOrder();
@@ -470,5 +466,11 @@ class OverloadTest {
         RaftStatus status = cluster.node(id).status();
         return (Math.min(status.commitIndex(), runEnds.higher(status.appliedIndex())) - status.appliedIndex())
                 * costMillis[id];
+    }
+
+    private static CompletableFuture<byte[]> proposeRemote(RemoteIntake node, byte[] request) {
+        try (DeferredWakeups wakeups = new DeferredWakeups()) {
+            return node.proposeRemote(request, wakeups);
+        }
     }
 }

@@ -8,7 +8,7 @@ import io.balsa.raft.remote.client.ClientSettings;
 import io.balsa.raft.remote.client.HttpEnvironment;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.EndpointAddress;
-import io.balsa.raft.runtime.request.LibraryRequests;
+import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.transport.http.Tls;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.TypedClient;
@@ -78,7 +78,7 @@ public final class RaftClient implements AutoCloseable {
         if (id < 0) {
             throw new IllegalArgumentException("a group id must not be negative, but is " + id);
         }
-        return new RemoteGroup(this, core, id);
+        return new RemoteGroup(this, core, id, Completion.ON_EXECUTOR);
     }
 
     /** A typed client of group 0. For another, use {@code protocol.client(client.group(id))}. */
@@ -96,7 +96,7 @@ public final class RaftClient implements AutoCloseable {
     }
 
     <T> CompletableFuture<T> deliver(CompletableFuture<T> request) {
-        if (callbackExecutor.isEmpty() || LibraryRequests.isActive()) {
+        if (callbackExecutor.isEmpty()) {
             return request;
         }
         CompletableFuture<T> result = new CompletableFuture<>();

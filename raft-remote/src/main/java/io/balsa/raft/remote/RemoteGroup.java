@@ -14,6 +14,8 @@ import io.balsa.raft.SessionRetry;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.protocol.Item;
+import io.balsa.raft.runtime.request.Completion;
+import io.balsa.raft.typed.FollowUp;
 import io.balsa.raft.typed.ServiceChannel;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -33,11 +35,13 @@ public final class RemoteGroup implements ServiceChannel {
     private final RaftClient client;
     private final ClientCore core;
     private final int id;
+    private final Completion completion;
 
-    RemoteGroup(RaftClient client, ClientCore core, int id) {
+    RemoteGroup(RaftClient client, ClientCore core, int id, Completion completion) {
         this.client = client;
         this.core = core;
         this.id = id;
+        this.completion = completion;
     }
 
     /** The group's id. */
@@ -55,13 +59,32 @@ public final class RemoteGroup implements ServiceChannel {
      */
     @Override
     public CompletableFuture<Applied> propose(byte[] command) {
-        return client.deliver(core.propose(id, Objects.requireNonNull(command, "command")));
+        return deliver(core.propose(id, Objects.requireNonNull(command, "command"), completion));
     }
 
     /** Like {@link #propose}, but overtakes the commands that wait in this client, and may use the reserve beyond its limits. */
     @Override
     public CompletableFuture<Applied> proposeRenewal(byte[] command) {
-        return client.deliver(core.proposeRenewal(id, Objects.requireNonNull(command, "command")));
+        return deliver(core.proposeRenewal(id, Objects.requireNonNull(command, "command"), completion));
+    }
+
+    /** Only the {@linkplain #direct direct view} sends follow-ups, which wait for up to 250 ms at the endpoint. */
+    @Override
+    public CompletableFuture<Applied> proposeAndFollow(byte[] command, FollowUp followUp) {
+        Objects.requireNonNull(command, "command");
+        Objects.requireNonNull(followUp, "followUp");
+        return completion == Completion.DIRECT
+                ? core.proposeAndFollow(id, command, followUp)
+                : ServiceChannel.super.proposeAndFollow(command, followUp);
+    }
+
+    /**
+     * A view whose futures complete on the client's own threads, so their callbacks must never block. Its requests are counted
+     * with those of coordinators against {@link RaftClient.Builder#maxPending}.
+     */
+    @Override
+    public ServiceChannel direct() {
+        return new RemoteGroup(client, core, id, Completion.DIRECT);
     }
 
     /** Runs a query on any node that can satisfy the policy, and retries it until the client's timeout. */
@@ -77,7 +100,7 @@ public final class RemoteGroup implements ServiceChannel {
      */
     public CompletableFuture<byte[]> read(ReadPolicy policy, long minIndex, byte[] query) {
         long history = minIndex == 0 ? Item.UNBOUND : core.origins().historyOf(id, minIndex);
-        return client.deliver(core.send(new Item(Item.Kind.of(policy), id, minIndex, query, history)));
+        return deliver(core.send(new Item(Item.Kind.of(policy), id, minIndex, query, history), completion));
     }
 
     /**
@@ -91,7 +114,7 @@ public final class RemoteGroup implements ServiceChannel {
             throw new IllegalArgumentException("a history id has 16 hexadecimal digits, not '" + historyId + "'");
         }
         long history = HexFormat.fromHexDigitsToLong(historyId);
-        return client.deliver(core.send(new Item(Item.Kind.of(policy), id, minIndex, query, history)));
+        return deliver(core.send(new Item(Item.Kind.of(policy), id, minIndex, query, history), completion));
     }
 
     /**
@@ -107,8 +130,12 @@ public final class RemoteGroup implements ServiceChannel {
      */
     @Override
     public CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
-        return client.deliver(core.awaitChange(
-                id, Objects.requireNonNull(query, "query"), Objects.requireNonNull(known, "known"), maxWait));
+        return deliver(core.awaitChange(
+                id,
+                Objects.requireNonNull(query, "query"),
+                Objects.requireNonNull(known, "known"),
+                maxWait,
+                completion));
     }
 
     /**
@@ -129,11 +156,15 @@ public final class RemoteGroup implements ServiceChannel {
      * or a restart. Each call finds the leader and appends at most once.
      */
     public SessionChannel sessions() {
-        return request -> client.deliver(core.send(Item.session(id, request)));
+        return request -> deliver(core.send(Item.session(id, request), completion));
     }
 
     /** A new, blocking admin client for the endpoints known now, with this client's credentials and timeout. */
     public AdminClient admin() {
         return client.admin(id);
+    }
+
+    private <T> CompletableFuture<T> deliver(CompletableFuture<T> request) {
+        return completion == Completion.DIRECT ? request : client.deliver(request);
     }
 }

@@ -6,8 +6,8 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.fixtures.Ports;
-import io.balsa.raft.runtime.request.LibraryRequests;
 import io.balsa.raft.typed.Codec;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,8 +44,7 @@ class BlockedCallbacksTest {
         RemoteGroup group = connect(
                 resources.own(Account.startAlone(directory)),
                 RaftClient.builder().maxPending(1, 100));
-        long index =
-                LibraryRequests.during(() -> group.propose(new byte[8])).get().index();
+        long index = group.direct().propose(new byte[8]).get().index();
         CountDownLatch blocked = new CountDownLatch(1);
         var callback = group.read(ReadPolicy.LOCAL, index + 10, TOTAL).thenRun(() -> {
             blocked.countDown();
@@ -74,13 +73,26 @@ class BlockedCallbacksTest {
         for (RaftNode node : nodes) {
             Awaitility.await()
                     .ignoreExceptions()
-                    .until(() -> LibraryRequests.during(() -> node.propose(new byte[8]))
-                                    .get()
-                                    .index()
-                            > 0);
+                    .until(() -> node.direct().propose(new byte[8]).get().index() > 0);
         }
 
         assertThat(ofApplication).isNotDone();
+    }
+
+    @Test
+    void anEndpointUsesTheDirectViewThatAWrapperForwards() throws Exception {
+        List<Integer> ports = Ports.free(2);
+        RaftNode node = start(1, ports);
+        start(2, ports);
+        RaftNode wrapper = (RaftNode) Proxy.newProxyInstance(
+                RaftNode.class.getClassLoader(),
+                new Class<?>[] {RaftNode.class},
+                (proxy, method, arguments) -> method.invoke(node, arguments));
+
+        RemoteGroup group = connect(wrapper, RaftClient.builder());
+
+        assertThat(group.propose(new byte[8]).get().index()).isPositive();
+        assertThat(group.read(ReadPolicy.LINEARIZABLE, TOTAL).get()).isNotEmpty();
     }
 
     private RaftNode start(int id, List<Integer> ports) {
@@ -104,9 +116,8 @@ class BlockedCallbacksTest {
     }
 
     private static void useAsLibrary(RemoteGroup group) throws Exception {
-        LibraryRequests.during(() -> group.propose(new byte[8])).get();
-        LibraryRequests.during(() -> group.read(ReadPolicy.LINEARIZABLE, TOTAL)).get();
-        LibraryRequests.during(() -> group.awaitChange(TOTAL, new byte[0], Duration.ofMinutes(1)))
-                .get();
+        group.direct().propose(new byte[8]).get();
+        group.direct().read(ReadPolicy.LINEARIZABLE, TOTAL).get();
+        group.direct().awaitChange(TOTAL, new byte[0], Duration.ofMinutes(1)).get();
     }
 }

@@ -8,7 +8,6 @@ import io.balsa.raft.remote.client.ClientSettings;
 import io.balsa.raft.remote.client.Environment.Ending;
 import io.balsa.raft.remote.client.HttpEnvironment;
 import io.balsa.raft.remote.protocol.Batch;
-import io.balsa.raft.runtime.request.LibraryRequests;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.transport.http.tls.TestCertificate;
 import io.balsa.raft.typed.Codec;
@@ -84,9 +83,7 @@ class DirectResponsesTest {
 
         for (int bytes : List.of(1, 32_000, 32_768, 50_000, 3_000_000, 1)) {
             byte[] query = Codec.utf8().encode(String.valueOf(bytes));
-            assertThat(LibraryRequests.during(() -> group.read(ReadPolicy.LOCAL, query))
-                            .get())
-                    .hasSize(bytes);
+            assertThat(group.direct().read(ReadPolicy.LOCAL, query).get()).hasSize(bytes);
         }
     }
 
@@ -99,8 +96,7 @@ class DirectResponsesTest {
 
         for (long total = 1; total <= 20; total++) {
             Thread.currentThread().interrupt();
-            var applied =
-                    LibraryRequests.during(() -> group.propose(Codec.int64().encode(1L)));
+            var applied = group.direct().propose(Codec.int64().encode(1L));
 
             assertThat(Thread.interrupted()).isTrue();
             assertThat(Codec.int64().decode(applied.join().result())).isEqualTo(total);

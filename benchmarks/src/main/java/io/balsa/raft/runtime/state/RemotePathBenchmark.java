@@ -14,6 +14,7 @@ import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.ReplyDecoder;
 import io.balsa.raft.remote.protocol.ResultWithHistory;
+import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -75,7 +76,7 @@ public class RemotePathBenchmark {
     public void propose() {
         List<CompletableFuture<Applied>> futures = new ArrayList<>(BATCH);
         for (int i = 0; i < BATCH; i++) {
-            futures.add(client.propose(0, command));
+            futures.add(client.propose(0, command, Completion.ON_EXECUTOR));
         }
         while (!replicas.tasks.isEmpty()) {
             replicas.tasks.remove().run();

@@ -4,7 +4,7 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.coordination.CoordinationException.Reason;
-import io.balsa.raft.runtime.request.FollowUp;
+import io.balsa.raft.typed.FollowUp;
 import io.balsa.raft.typed.ServiceChannel;
 import java.time.Duration;
 import java.util.Arrays;
@@ -55,7 +55,7 @@ final class Connection {
     private boolean closed;
 
     Connection(ServiceChannel channel, Environment environment, Executor callbacks, long timeoutNanos) {
-        this.channel = new LibraryChannel(channel);
+        this.channel = channel.direct(); // a renewal's reply must not wait for the application's callbacks
         this.environment = environment;
         this.callbacks = callbacks;
         this.timeoutNanos = timeoutNanos;
@@ -92,10 +92,9 @@ final class Connection {
      */
     CompletableFuture<Followed> proposeAndFollow(Operation operation, Query query, Status status) {
         Supplier<CompletableFuture<Followed>> attempt = () -> {
-            byte[] command = operation.encode();
             FollowUp followUp = new FollowUp(query.encode(), Reply.prefixOf(status));
             return Futures.map(
-                    followUp.offerWith(command, () -> channel.propose(command)),
+                    channel.proposeAndFollow(operation.encode(), followUp),
                     applied -> new Followed(Reply.decode(applied.result()), followUp.answer()));
         };
         return writes.submit(

@@ -492,7 +492,7 @@ public final class Coordinator implements AutoCloseable {
          * {@link io.balsa.raft.RaftConfig#forwardProposals}: otherwise writes fail and leases are lost whenever another node leads.
          */
         public Coordinator build(RaftNode node) {
-            return build(new LocalChannel(Objects.requireNonNull(node, "node")));
+            return build(new LocalChannel(Objects.requireNonNull(node, "node").direct()));
         }
 
         /**

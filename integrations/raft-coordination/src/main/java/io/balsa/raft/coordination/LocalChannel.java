@@ -1,14 +1,14 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.Applied;
-import io.balsa.raft.RaftNode;
+import io.balsa.raft.NodeRequests;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.typed.ServiceChannel;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** The channel to a node in this process. */
-record LocalChannel(RaftNode node) implements ServiceChannel {
+record LocalChannel(NodeRequests node) implements ServiceChannel {
 
     @Override
     public CompletableFuture<Applied> propose(byte[] command) {

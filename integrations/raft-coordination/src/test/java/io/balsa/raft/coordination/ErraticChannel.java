@@ -4,8 +4,8 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.runtime.request.FollowUp;
 import io.balsa.raft.testkit.ClientProcess;
+import io.balsa.raft.typed.FollowUp;
 import io.balsa.raft.typed.ServiceChannel;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -59,18 +59,15 @@ final class ErraticChannel implements ServiceChannel {
     }
 
     @Override
-    public CompletableFuture<Applied> propose(byte[] command) {
-        FollowUp followUp = FollowUp.take(command);
-        CompletableFuture<Applied> result = proposeErratically(command);
-        if (followUp != null) {
-            Futures.whenDone(result, (applied, failure) -> {
-                if (failure == null && applied.result()[0] == followUp.resultPrefix()[0] && random.nextInt(8) > 0) {
-                    follow(followUp, applied.result());
-                } else {
-                    followUp.end();
-                }
-            });
-        }
+    public CompletableFuture<Applied> proposeAndFollow(byte[] command, FollowUp followUp) {
+        CompletableFuture<Applied> result = propose(command);
+        Futures.whenDone(result, (applied, failure) -> {
+            if (failure == null && applied.result()[0] == followUp.resultPrefix()[0] && random.nextInt(8) > 0) {
+                follow(followUp, applied.result());
+            } else {
+                followUp.end();
+            }
+        });
         return result;
     }
 
@@ -92,7 +89,8 @@ final class ErraticChannel implements ServiceChannel {
                 }));
     }
 
-    private CompletableFuture<Applied> proposeErratically(byte[] command) {
+    @Override
+    public CompletableFuture<Applied> propose(byte[] command) {
         if (isCalm) {
             return process.propose(command);
         } else if (refusesUntilNanos - process.nanoTime() > 0) {

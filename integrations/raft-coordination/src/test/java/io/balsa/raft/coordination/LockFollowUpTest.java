@@ -3,7 +3,7 @@ package io.balsa.raft.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.runtime.request.FollowUp;
+import io.balsa.raft.typed.FollowUp;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package io.balsa.raft.coordination;
 import io.balsa.raft.Applied;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.runtime.request.FollowUp;
+import io.balsa.raft.typed.FollowUp;
 import io.balsa.raft.typed.ServiceChannel;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -101,10 +100,16 @@ final class ScriptedCluster implements ServiceChannel, Environment {
     public CompletableFuture<Applied> propose(byte[] command) {
         Operation operation = Operation.decode(ByteBuffer.wrap(command));
         sent.add(operation);
-        if (takesFollowUps) {
-            Optional.ofNullable(FollowUp.take(command)).ifPresent(followUps::add);
-        }
         return onCommand.apply(operation);
+    }
+
+    @Override
+    public CompletableFuture<Applied> proposeAndFollow(byte[] command, FollowUp followUp) {
+        if (!takesFollowUps) {
+            return ServiceChannel.super.proposeAndFollow(command, followUp);
+        }
+        followUps.add(followUp);
+        return propose(command);
     }
 
     @Override

@@ -144,10 +144,15 @@ public final class ConsensusAgent extends AbstractAgent {
         }
     }
 
-    public void propose(Proposal proposal) {
+    /** Queues a proposal. The wake-up is left to {@code wakeups}, if there are any. */
+    public void propose(Proposal proposal, @Nullable DeferredWakeups wakeups) {
         proposals.put(proposal);
-        if (stopped || (proposals.needsAgent() && !DeferredWakeups.defer(this, this::wake))) {
-            afterRequestUnlessHeld();
+        if (stopped || proposals.needsAgent()) {
+            if (stopped || wakeups == null) {
+                afterRequestUnlessHeld();
+            } else {
+                wakeups.defer(this, this::wake);
+            }
         }
     }
 

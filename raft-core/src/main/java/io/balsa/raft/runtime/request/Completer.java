@@ -31,7 +31,8 @@ public record Completer(Executor executor, Probe probe) {
     }
 
     private boolean isDirect(CompletableFuture<?> future) {
-        return executor == DIRECT || (future instanceof RequestFuture<?> request && request.isOfLibrary());
+        return executor == DIRECT
+                || (future instanceof RequestFuture<?> request && request.completion() == Completion.DIRECT);
     }
 
     private void run(Runnable completion) {

@@ -25,7 +25,7 @@ public class Proposal {
     private final long term;
     private final EntryKind kind;
     private final byte[] command;
-    private final RequestFuture<Applied> future = new RequestFuture<>();
+    private final RequestFuture<Applied> future;
     private Queueing queueing = Queueing.WAITS; // set before the proposal is shared
 
     public Proposal(byte[] command) {
@@ -33,13 +33,18 @@ public class Proposal {
     }
 
     public Proposal(EntryKind kind, byte[] command) {
-        this(ANY_TERM, kind, command);
+        this(kind, command, Completion.ON_EXECUTOR);
     }
 
-    private Proposal(long term, EntryKind kind, byte[] command) {
+    public Proposal(EntryKind kind, byte[] command, Completion completion) {
+        this(ANY_TERM, kind, command, completion);
+    }
+
+    private Proposal(long term, EntryKind kind, byte[] command, Completion completion) {
         this.term = term;
         this.kind = kind;
         this.command = command;
+        future = new RequestFuture<>(completion);
     }
 
     /** A command that may be appended in this term only. */
@@ -47,7 +52,7 @@ public class Proposal {
         if (term < 1) {
             throw new IllegalArgumentException("a term must be positive, not " + term);
         }
-        return new Proposal(term, EntryKind.COMMAND, command);
+        return new Proposal(term, EntryKind.COMMAND, command, Completion.ON_EXECUTOR);
     }
 
     public final boolean allowsTerm(long currentTerm) {
@@ -77,7 +82,7 @@ public class Proposal {
 
     /** A new future that a {@link Completer} completes on the same thread as this proposal's own. */
     public final CompletableFuture<Applied> newRelay() {
-        return new RequestFuture<>(future.isOfLibrary());
+        return new RequestFuture<>(future.completion());
     }
 
     public long sizeBytes() {

@@ -26,8 +26,8 @@ public final class ReadSlots {
     }
 
     /** The future of a new read; empty if no slot is free. */
-    public <T> Optional<Slot<T>> tryAcquire() {
-        Optional<Slot<T>> slot = Optional.of(new Slot<>());
+    public <T> Optional<Slot<T>> tryAcquire(Completion completion) {
+        Optional<Slot<T>> slot = Optional.of(new Slot<>(completion));
         return tryReserve() ? slot : Optional.empty();
     }
 
@@ -56,6 +56,10 @@ public final class ReadSlots {
 
         private final AtomicInteger state = new AtomicInteger(WAITING);
         private volatile boolean started;
+
+        protected Slot(Completion completion) {
+            super(completion);
+        }
 
         void onStart() {
             started = true;

@@ -1,9 +1,9 @@
 package io.balsa.raft.runtime.request;
 
-import io.balsa.raft.SessionChannel;
+import java.util.concurrent.CompletableFuture;
 
 /** A node's entrance for the commands of remote clients, which retry a refusal by themselves. */
 public interface RemoteIntake {
-    /** Like {@code RaftNode.sessions}, but an overloaded node refuses these requests even without {@code maxQueueDelay}. */
-    SessionChannel remoteSessions();
+    /** Like a request of {@code direct().sessions()}, but an overloaded node refuses it even without {@code maxQueueDelay}. */
+    CompletableFuture<byte[]> proposeRemote(byte[] request, DeferredWakeups wakeups);
 }

@@ -2,20 +2,16 @@ package io.balsa.raft.runtime.request;
 
 import java.util.concurrent.CompletableFuture;
 
-/** The future of a read or proposal. It remembers whether its request is one of the {@link LibraryRequests}. */
+/** The future of a read or proposal. It remembers where a {@link Completer} must complete it. */
 public class RequestFuture<T> extends CompletableFuture<T> {
 
-    private final boolean ofLibrary;
+    private final Completion completion;
 
-    RequestFuture() {
-        this(LibraryRequests.isActive());
+    RequestFuture(Completion completion) {
+        this.completion = completion;
     }
 
-    RequestFuture(boolean ofLibrary) {
-        this.ofLibrary = ofLibrary;
-    }
-
-    final boolean isOfLibrary() {
-        return ofLibrary;
+    final Completion completion() {
+        return completion;
     }
 }

@@ -18,6 +18,7 @@ import io.balsa.raft.runtime.feature.watch.WatchPace;
 import io.balsa.raft.runtime.feature.watch.WatchSlots;
 import io.balsa.raft.runtime.feature.watch.WatchedQuery;
 import io.balsa.raft.runtime.request.Completer;
+import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.runtime.request.ReadSlots;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -74,7 +75,8 @@ class ParkedReadsTest {
                 Watch.digest(bytes(known)),
                 nowNanos + MINUTE,
                 answer -> new String(answer, UTF_8),
-                UNCHANGED));
+                UNCHANGED,
+                Completion.ON_EXECUTOR));
         agent.readAt(index, watch.asRead());
         return watch;
     }
@@ -272,7 +274,7 @@ class ParkedReadsTest {
             parked("a").cancel(false);
         }
 
-        assertThat(readSlots.tryAcquire()).isPresent();
+        assertThat(readSlots.tryAcquire(Completion.ON_EXECUTOR)).isPresent();
     }
 
     @Test
@@ -302,7 +304,9 @@ class ParkedReadsTest {
         IntStream.range(0, 500).forEach(i -> assertThat(watch("a", "0")).isNotDone());
 
         assertThatThrownBy(() -> watch("a", "0")).hasMessageContaining("the limit is 500, half of maxPendingReads");
-        IntStream.range(0, 500).forEach(i -> assertThat(readSlots.tryAcquire()).isPresent());
+        IntStream.range(0, 500)
+                .forEach(i ->
+                        assertThat(readSlots.tryAcquire(Completion.ON_EXECUTOR)).isPresent());
     }
 
     @Test

@@ -7,8 +7,8 @@ import io.balsa.raft.remote.client.Quota.Traffic;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.runtime.feature.watch.Watch;
-import io.balsa.raft.runtime.request.FollowUp;
-import io.balsa.raft.runtime.request.LibraryRequests;
+import io.balsa.raft.runtime.request.Completion;
+import io.balsa.raft.typed.FollowUp;
 import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,8 +52,8 @@ public final class ClientCore {
     private final CompletableFuture<Void> callbacksEnded = new CompletableFuture<>();
     private final Executor applicationCallbacks = this::runCallback;
 
-    /** Whether the library has sent requests of its own, such as a coordinator's renewals. */
-    private volatile boolean servesLibrary;
+    /** Whether there have been direct requests, such as a coordinator's renewals. */
+    private volatile boolean servesDirect;
 
     // Confined to the client's thread.
     private final Map<SessionKey, GroupSession> sessions = new LinkedHashMap<>();
@@ -61,7 +62,7 @@ public final class ClientCore {
 
     // Guarded by this.
     private final Quota applicationQuota;
-    private final Quota libraryQuota;
+    private final Quota directQuota;
     private boolean closed;
 
     /** Starts discovering endpoints. */
@@ -73,24 +74,35 @@ public final class ClientCore {
         delivery = new Delivery(settings, environment, this::onResponse, directory);
         watches = new Watches(environment, delivery);
         applicationQuota = new Quota(settings);
-        libraryQuota = new Quota(settings);
+        directQuota = new Quota(settings);
         var unused = terminated.thenRun(() -> runCallback(() -> callbacksEnded.complete(null)));
         tasks.execute(this::probe);
     }
 
     /** Applies a command exactly once. */
-    public CompletableFuture<Applied> propose(int group, byte[] command) {
-        return propose(group, Traffic.COMMANDS, command);
+    public CompletableFuture<Applied> propose(int group, byte[] command, Completion completion) {
+        return propose(group, Traffic.COMMANDS, command, null, completion);
+    }
+
+    /** Applies a command exactly once. Its first attempt carries the follow-up. */
+    public CompletableFuture<Applied> proposeAndFollow(int group, byte[] command, FollowUp followUp) {
+        CompletableFuture<Applied> result = propose(group, Traffic.COMMANDS, command, followUp, Completion.DIRECT);
+        var unused = result.whenComplete((applied, failure) -> {
+            if (failure != null) {
+                followUp.end();
+            }
+        });
+        return result;
     }
 
     /** Applies a command exactly once, ahead of those that wait in this client. */
-    public CompletableFuture<Applied> proposeRenewal(int group, byte[] command) {
-        return propose(group, Traffic.RENEWALS, command);
+    public CompletableFuture<Applied> proposeRenewal(int group, byte[] command, Completion completion) {
+        return propose(group, Traffic.RENEWALS, command, null, completion);
     }
 
-    private CompletableFuture<Applied> propose(int group, Traffic traffic, byte[] command) {
-        FollowUp followUp = LibraryRequests.isActive() ? FollowUp.take(command) : null;
-        CompletableFuture<Applied> result = admit(group, traffic, command, deadlineNanos(), call -> {
+    private CompletableFuture<Applied> propose(
+            int group, Traffic traffic, byte[] command, @Nullable FollowUp followUp, Completion completion) {
+        return admit(group, traffic, command, deadlineNanos(), completion, call -> {
             call.followUp = followUp;
             call.isUrgent = traffic == Traffic.RENEWALS;
             GroupSession session = sessionOf(new SessionKey(group, /* isSpare= */ false));
@@ -100,14 +112,6 @@ public final class ClientCore {
             active.add(session);
             session.propose(call);
         });
-        if (followUp != null) {
-            var unused = result.whenComplete((applied, failure) -> {
-                if (failure != null) {
-                    followUp.end();
-                }
-            });
-        }
-        return result;
     }
 
     private GroupSession sessionOf(SessionKey key) {
@@ -116,17 +120,19 @@ public final class ClientCore {
     }
 
     /** Runs a query, or appends a session request at most once. */
-    public CompletableFuture<byte[]> send(Item item) {
+    public CompletableFuture<byte[]> send(Item item, Completion completion) {
         return admit(
                 item.group(),
                 item.isRead() ? Traffic.READS : Traffic.COMMANDS,
                 item.payload(),
                 deadlineNanos(),
+                completion,
                 call -> delivery.submit(item, call, call::complete, call::fail));
     }
 
     /** Runs a linearizable query until its answer differs from the known one, or the wait is over. */
-    public CompletableFuture<byte[]> awaitChange(int group, byte[] query, byte[] known, Duration maxWait) {
+    public CompletableFuture<byte[]> awaitChange(
+            int group, byte[] query, byte[] known, Duration maxWait, Completion completion) {
         if (maxWait.isNegative() || maxWait.compareTo(MAX_WAIT) > 0) {
             throw new IllegalArgumentException("maxWait must be 0 to 1 hour, not " + maxWait);
         }
@@ -137,7 +143,8 @@ public final class ClientCore {
         }
         long endNanos = environment.nanoTime() + maxWait.toNanos();
         byte[] digest = Watch.digest(known);
-        return admit(group, Traffic.WATCHES, query, endNanos, call -> watches.start(group, call, known, digest));
+        return admit(
+                group, Traffic.WATCHES, query, endNanos, completion, call -> watches.start(group, call, known, digest));
     }
 
     private long deadlineNanos() {
@@ -153,25 +160,30 @@ public final class ClientCore {
     }
 
     private <T> CompletableFuture<T> admit(
-            int group, Traffic traffic, byte[] payload, long deadlineNanos, Consumer<Call<T>> start) {
-        boolean ofLibrary = LibraryRequests.isActive();
+            int group,
+            Traffic traffic,
+            byte[] payload,
+            long deadlineNanos,
+            Completion completion,
+            Consumer<Call<T>> start) {
+        boolean isDirect = completion == Completion.DIRECT;
         Call<T> call;
         synchronized (this) {
             if (closed) {
                 return CompletableFuture.failedFuture(closedException());
             }
-            if (ofLibrary) {
-                servesLibrary = true;
+            if (isDirect) {
+                servesDirect = true;
             }
-            Quota.Share share = (ofLibrary ? libraryQuota : applicationQuota).shareOf(group, traffic);
+            Quota.Share share = (isDirect ? directQuota : applicationQuota).shareOf(group, traffic);
             Optional<ProposalRefusedException> refusal = share.admit(payload.length);
             if (refusal.isPresent()) {
                 return CompletableFuture.failedFuture(refusal.get());
             }
-            call = new Call<>(payload, deadlineNanos, share, ofLibrary ? Runnable::run : applicationCallbacks);
-            // The caller sends a lone request of the library itself. Further requests go to the client's thread, which
+            call = new Call<>(payload, deadlineNanos, share, isDirect ? Runnable::run : applicationCallbacks);
+            // The caller sends a lone direct request itself. Further requests go to the client's thread, which
             // batches them.
-            if (!(ofLibrary && share.isAlone() && payload.length <= MAX_DIRECT_BYTES && tasks.claim())) {
+            if (!(isDirect && share.isAlone() && payload.length <= MAX_DIRECT_BYTES && tasks.claim())) {
                 tasks.execute(() -> start.accept(call));
                 return call.future;
             }
@@ -182,7 +194,7 @@ public final class ClientCore {
 
     /** Handles a few small replies on the thread that has read them, if the application's callbacks have a thread of their own. */
     private void onResponse(List<Reply> replies, Runnable task) {
-        if (servesLibrary && isSmall(replies) && tasks.claim()) {
+        if (servesDirect && isSmall(replies) && tasks.claim()) {
             tasks.runClaimed(task);
         } else {
             tasks.execute(task);
@@ -197,9 +209,9 @@ public final class ClientCore {
         return isSmall;
     }
 
-    /** A second thread costs a wake-up and splits batches, so it is used only if a callback could delay the library. */
+    /** A second thread costs a wake-up and splits batches, so it is used only if a callback could delay a direct request. */
     private void runCallback(Runnable callback) {
-        if (servesLibrary) {
+        if (servesDirect) {
             environment.runCallback(callback);
         } else {
             callback.run();

@@ -4,7 +4,7 @@ import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.FollowUpItem;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
-import io.balsa.raft.runtime.request.FollowUp;
+import io.balsa.raft.typed.FollowUp;
 import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

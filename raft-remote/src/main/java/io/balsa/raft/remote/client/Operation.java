@@ -4,7 +4,7 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.remote.RequestRejectedException;
 import io.balsa.raft.remote.protocol.Item;
-import io.balsa.raft.runtime.request.FollowUp;
+import io.balsa.raft.typed.FollowUp;
 import java.net.URI;
 import java.util.Set;
 import java.util.concurrent.Future;

@@ -1,6 +1,6 @@
 package io.balsa.raft.remote.protocol;
 
-import io.balsa.raft.runtime.request.FollowUp;
+import io.balsa.raft.typed.FollowUp;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;

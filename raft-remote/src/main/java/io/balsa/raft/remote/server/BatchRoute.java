@@ -80,9 +80,9 @@ public final class BatchRoute {
             throw new HttpProblem(503, "the endpoint is overloaded: too many commands await validation");
         }
         try {
-            return dispatcher.start(batch, request.caller(), (running, index, item, node) -> {
+            return dispatcher.start(batch, request.caller(), (running, index, item, node, wakeups) -> {
                 if (ticket.admits(item)) {
-                    dispatcher.submit(running, index, item, node);
+                    dispatcher.submit(running, index, item, node, wakeups);
                 } else {
                     running.add(Reply.of(index, Reply.Status.BUSY, CROWDED));
                 }

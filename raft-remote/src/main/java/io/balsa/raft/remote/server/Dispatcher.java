@@ -18,7 +18,6 @@ import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.Reply.Status;
 import io.balsa.raft.runtime.request.DeferredWakeups;
-import io.balsa.raft.runtime.request.LibraryRequests;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -36,7 +35,7 @@ public final class Dispatcher {
     /** Submits an item that has passed the checks of rights, group and history. */
     @FunctionalInterface
     interface Submitter {
-        void submit(RunningBatch running, int index, Item item, RaftNode node);
+        void submit(RunningBatch running, int index, Item item, RaftNode node, DeferredWakeups wakeups);
     }
 
     /** The endpoints' addresses with their encoding, which every batch needs and which seldom changes. */
@@ -74,10 +73,8 @@ public final class Dispatcher {
                     421, "this node belongs to cluster '" + groups.cluster() + "', not '" + batch.cluster() + "'");
         }
         RunningBatch running = new RunningBatch(batch, replyBytes, directory());
-        return LibraryRequests.during(() -> {
-            DeferredWakeups.during(() -> submitAll(running, batch, caller, submitter));
-            return running;
-        });
+        submitAll(running, batch, caller, submitter);
+        return running;
     }
 
     private Reply directory() {
@@ -93,12 +90,14 @@ public final class Dispatcher {
     private void submitAll(RunningBatch running, Batch batch, Caller caller, Submitter submitter) {
         int count = followUps.attach(this, running, batch.items(), caller);
         IntUnaryOperator order = SubmissionOrder.of(batch.items().subList(0, count));
-        for (int turn = 0; turn < count; turn++) {
-            int i = order.applyAsInt(turn);
-            try {
-                admit(running, i, batch.items().get(i), caller, submitter);
-            } catch (RuntimeException e) {
-                running.add(Reply.of(i, Status.UNKNOWN, message(e)));
+        try (DeferredWakeups wakeups = new DeferredWakeups()) {
+            for (int turn = 0; turn < count; turn++) {
+                int i = order.applyAsInt(turn);
+                try {
+                    admit(running, i, batch.items().get(i), caller, submitter, wakeups);
+                } catch (RuntimeException e) {
+                    running.add(Reply.of(i, Status.UNKNOWN, message(e)));
+                }
             }
         }
     }
@@ -113,7 +112,8 @@ public final class Dispatcher {
         return Collections.frequency(groups.clientAddresses().known().values(), address) > 1;
     }
 
-    private void admit(RunningBatch running, int index, Item item, Caller caller, Submitter submitter) {
+    private void admit(
+            RunningBatch running, int index, Item item, Caller caller, Submitter submitter, DeferredWakeups wakeups) {
         if (!caller.may(item.isRead() ? Right.READ : Right.WRITE, item.group())) {
             running.add(Reply.of(
                     index,
@@ -139,23 +139,24 @@ public final class Dispatcher {
             running.add(failed(index, foreign.get()));
             return;
         }
-        submitter.submit(running, index, item, node);
+        submitter.submit(running, index, item, node, wakeups);
     }
 
-    void submit(RunningBatch running, int index, Item item, RaftNode node) {
+    void submit(RunningBatch running, int index, Item item, RaftNode node, DeferredWakeups wakeups) {
         switch (item.kind()) {
-            case SESSION -> propose(running, index, item, node);
+            case SESSION -> propose(running, index, item, node, wakeups);
             case LINEARIZABLE_READ -> read(running, index, item, node, ReadPolicy.LINEARIZABLE);
             case LEASE_READ -> read(running, index, item, node, ReadPolicy.LEASE);
             case LOCAL_READ -> read(running, index, item, node, ReadPolicy.LOCAL);
         }
     }
 
-    private void propose(RunningBatch running, int index, Item item, RaftNode node) {
+    private void propose(RunningBatch running, int index, Item item, RaftNode node, DeferredWakeups wakeups) {
         try {
             commands.propose(
                     node,
                     item.payload(),
+                    wakeups,
                     (result, failure) -> running.add(
                             failure == null ? applied(running, index, item, node, result) : failed(index, failure)));
         } catch (IllegalArgumentException e) {
@@ -179,13 +180,14 @@ public final class Dispatcher {
         CompletableFuture<byte[]> read;
         try {
             read = queries.isEmpty()
-                    ? node.query(policy, item.minIndex(), item.payload())
-                    : node.read(
-                            policy,
-                            item.minIndex(),
-                            () -> Objects.requireNonNull(
-                                    queries.get().answer(item.group(), item.payload()),
-                                    "the query handler returned null"));
+                    ? node.direct().query(policy, item.minIndex(), item.payload())
+                    : node.direct()
+                            .read(
+                                    policy,
+                                    item.minIndex(),
+                                    () -> Objects.requireNonNull(
+                                            queries.get().answer(item.group(), item.payload()),
+                                            "the query handler returned null"));
         } catch (UnsupportedOperationException e) {
             read = CompletableFuture.failedFuture(e);
         }

@@ -11,7 +11,6 @@ import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.Reply.Status;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.feature.watch.Watchable;
-import io.balsa.raft.runtime.request.LibraryRequests;
 import io.balsa.raft.session.SessionAnswer;
 import java.time.Duration;
 import java.util.List;
@@ -117,12 +116,12 @@ final class FollowUps {
             }
             CompletableFuture<Optional<byte[]>> watch;
             try {
-                watch = LibraryRequests.during(() -> watchable.awaitDigestChangeFrom(
+                watch = watchable.awaitDigestChangeFrom(
                         executed.index(),
                         queries.map(each -> new GroupHandler(each, command.group())),
                         followUp.query(),
                         Watch.digest(executed.result()),
-                        WAIT));
+                        WAIT);
             } catch (RuntimeException e) {
                 watch = CompletableFuture.failedFuture(e);
             }

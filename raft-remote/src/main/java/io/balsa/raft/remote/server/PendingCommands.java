@@ -3,6 +3,7 @@ package io.balsa.raft.remote.server;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.RemoteIntake;
 import io.balsa.raft.session.SessionRequest;
 import java.nio.ByteBuffer;
@@ -60,13 +61,14 @@ final class PendingCommands {
     private final Map<Key, Pending> pending = new ConcurrentHashMap<>();
 
     /** Throws {@link IllegalArgumentException} if the request is malformed. Otherwise calls back once, on any thread. */
-    void propose(RaftNode node, byte[] request, BiConsumer<byte[], @Nullable Throwable> onOutcome) {
+    void propose(
+            RaftNode node, byte[] request, DeferredWakeups wakeups, BiConsumer<byte[], @Nullable Throwable> onOutcome) {
         RaftStatus status = node.status();
         // A deposed leader may hold a command for long, while its refusal of a retry sends the client to the next
         // leader.
         if (status.leader().isEmpty()
                 || !(SessionRequest.decode(ByteBuffer.wrap(request)) instanceof SessionRequest.Command command)) {
-            var unused = submit(node, request).whenComplete(onOutcome);
+            var unused = submit(node, request, wakeups).whenComplete(onOutcome);
             return;
         }
         Key key = new Key(node, status.term(), command.session(), command.sequence());
@@ -75,7 +77,7 @@ final class PendingCommands {
             var unused = earlier.retry().whenComplete(onOutcome);
             return;
         }
-        Pending first = new Pending(command.command(), submit(node, request));
+        Pending first = new Pending(command.command(), submit(node, request, wakeups));
         pending.putIfAbsent(key, first);
         var unused = first.outcome.handle((result, failure) -> {
             pending.remove(key, first);
@@ -85,7 +87,9 @@ final class PendingCommands {
     }
 
     /** An application's wrapper of a node must see the commands, so they count as its own. */
-    private static CompletableFuture<byte[]> submit(RaftNode node, byte[] request) {
-        return (node instanceof RemoteIntake intake ? intake.remoteSessions() : node.sessions()).propose(request);
+    private static CompletableFuture<byte[]> submit(RaftNode node, byte[] request, DeferredWakeups wakeups) {
+        return node instanceof RemoteIntake intake
+                ? intake.proposeRemote(request, wakeups)
+                : node.direct().sessions().propose(request);
     }
 }

@@ -63,7 +63,7 @@ public final class WatchDispatcher implements AutoCloseable {
             replace(new RequestId(caller.name(), replaced)).ifPresent(RunningBatch::end);
         }
         Set<Integer> groupsSeen = new HashSet<>();
-        RunningBatch started = dispatcher.start(watches.batch(), caller, (running, index, item, node) -> {
+        RunningBatch started = dispatcher.start(watches.batch(), caller, (running, index, item, node, wakeups) -> {
             if (groupsSeen.add(item.group())) {
                 leaderOf(node).ifPresent(address -> running.advise(Reply.of(index, Status.LEADER, address)));
             }

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.remote.protocol.Item;
+import io.balsa.raft.runtime.request.Completion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,7 @@ class FailoverTest {
         ClientCore client = endpoints.client(timeoutMillis);
         CompletableFuture<byte[]> last;
         do {
-            CompletableFuture<byte[]> request = client.send(item);
+            CompletableFuture<byte[]> request = client.send(item, Completion.ON_EXECUTOR);
             endpoints.in(cancelMillis, () -> request.cancel(false));
             endpoints.finish(request);
             last = request;
@@ -55,7 +56,7 @@ class FailoverTest {
     void theFirstRequestOfANewClientGetsPastSilentSeeds() {
         ScriptedEndpoints endpoints = new ScriptedEndpoints(SILENT, SILENT, PROMPT);
 
-        var read = endpoints.client(2000).send(READ);
+        var read = endpoints.client(2000).send(READ, Completion.ON_EXECUTOR);
         endpoints.finish(read);
 
         assertThat(read.join()).asString().isEqualTo("2");
@@ -70,7 +71,7 @@ class FailoverTest {
             endpoints.behaviours[0] = SILENT;
             endpoints.behaviours[neighbour] = SILENT;
 
-            endpoints.finish(client.send(READ));
+            endpoints.finish(client.send(READ, Completion.ON_EXECUTOR));
 
             assertThat(endpoints.receivers).hasSize(2).doesNotContain(neighbour);
         }
@@ -80,7 +81,7 @@ class FailoverTest {
     void aRejectedRequestDoesNotReturnToADeadEndpoint() {
         ScriptedEndpoints endpoints = new ScriptedEndpoints(SILENT, PROMPT, ScriptedEndpoints.Behaviour.LACKS_GROUP);
 
-        var read = endpoints.client(30_000).send(READ);
+        var read = endpoints.client(30_000).send(READ, Completion.ON_EXECUTOR);
         endpoints.finish(read);
 
         assertThat(endpoints.receivers).containsExactly(0, 2, 1);
@@ -91,11 +92,11 @@ class FailoverTest {
         ScriptedEndpoints endpoints = new ScriptedEndpoints(PROMPT, PROMPT);
         ClientCore client = endpoints.client(30_000);
         Item other = Item.session(1, new byte[1]);
-        endpoints.finish(client.send(other));
+        endpoints.finish(client.send(other, Completion.ON_EXECUTOR));
         endpoints.behaviours[0] = SILENT;
-        endpoints.finish(client.send(READ));
+        endpoints.finish(client.send(READ, Completion.ON_EXECUTOR));
 
-        endpoints.finish(client.send(other));
+        endpoints.finish(client.send(other, Completion.ON_EXECUTOR));
 
         assertThat(endpoints.receivers).containsExactly(0, 0, 1, 1);
     }
@@ -104,7 +105,7 @@ class FailoverTest {
     void aClientThatReachesNoEndpointAbortsNothing() {
         ScriptedEndpoints endpoints = new ScriptedEndpoints(SILENT, SILENT);
 
-        endpoints.finish(endpoints.client(2000).send(COMMAND));
+        endpoints.finish(endpoints.client(2000).send(COMMAND, Completion.ON_EXECUTOR));
 
         assertThat(endpoints.aborts).isZero();
     }
@@ -113,7 +114,7 @@ class FailoverTest {
     void aSlowQueryIsSentOnce() {
         ScriptedEndpoints endpoints = new ScriptedEndpoints(SLOW, SLOW, SLOW);
 
-        var read = endpoints.client(30_000).send(READ);
+        var read = endpoints.client(30_000).send(READ, Completion.ON_EXECUTOR);
         endpoints.finish(read);
 
         assertThat(read).isCompleted();
@@ -124,7 +125,7 @@ class FailoverTest {
     void aSlowQueryGetsMoreTimeFromEndpointsOfAnEarlierRelease() {
         ScriptedEndpoints endpoints = new ScriptedEndpoints(SLOW_AND_OLD, SLOW_AND_OLD, SLOW_AND_OLD);
 
-        var read = endpoints.client(30_000).send(READ);
+        var read = endpoints.client(30_000).send(READ, Completion.ON_EXECUTOR);
         endpoints.finish(read);
 
         assertThat(read).isCompleted();
@@ -135,7 +136,7 @@ class FailoverTest {
     void aReadIsNeitherAwaitedNorResentAfterItsDeadline() {
         ScriptedEndpoints endpoints = new ScriptedEndpoints(STALLED, STALLED);
 
-        endpoints.finish(endpoints.client(105).send(READ));
+        endpoints.finish(endpoints.client(105).send(READ, Completion.ON_EXECUTOR));
         endpoints.pass(1000);
 
         assertThat(endpoints.waits).containsExactly(106);
@@ -145,12 +146,12 @@ class FailoverTest {
     void cancellingAReadAbortsItsBatchButDoesNotBlameTheEndpoint() {
         ScriptedEndpoints endpoints = new ScriptedEndpoints(SLOW, PROMPT);
         ClientCore client = endpoints.client(30_000);
-        var read = client.send(READ);
+        var read = client.send(READ, Completion.ON_EXECUTOR);
         endpoints.pass(100);
 
         read.cancel(false);
         endpoints.pass(200);
-        endpoints.finish(client.send(READ));
+        endpoints.finish(client.send(READ, Completion.ON_EXECUTOR));
 
         assertThat(endpoints.aborts).isEqualTo(1);
         assertThat(endpoints.receivers).containsExactly(0, 0);
@@ -160,7 +161,7 @@ class FailoverTest {
     void aClientThatCannotReachTheLeaderNamesTheSettings() {
         ScriptedEndpoints endpoints = new ScriptedEndpoints(SILENT, REDIRECTS_TO_FIRST);
 
-        var command = endpoints.client(10_000).propose(0, new byte[1]);
+        var command = endpoints.client(10_000).propose(0, new byte[1], Completion.ON_EXECUTOR);
         endpoints.finish(command);
 
         assertThatThrownBy(command::join).hasMessageContainingAll("advertise", "forwardProposals");
@@ -170,7 +171,7 @@ class FailoverTest {
     void soDoesAClientWhoseEndpointRedirectsToItself() {
         ScriptedEndpoints endpoints = new ScriptedEndpoints(REDIRECTS_TO_FIRST);
 
-        var command = endpoints.client(10_000).propose(0, new byte[1]);
+        var command = endpoints.client(10_000).propose(0, new byte[1], Completion.ON_EXECUTOR);
         endpoints.finish(command);
 
         assertThatThrownBy(command::join).hasMessageContainingAll("advertise", "forwardProposals");

@@ -8,6 +8,7 @@ import io.balsa.raft.RaftSession;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
+import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionRefusal;
 import io.balsa.raft.session.SessionRequest;
@@ -144,7 +145,7 @@ final class GroupSessionTest implements Environment {
     }
 
     private CompletableFuture<Applied> propose() {
-        return client.propose(0, new byte[1]);
+        return client.propose(0, new byte[1], Completion.ON_EXECUTOR);
     }
 
     private void proposeAll(int count) {

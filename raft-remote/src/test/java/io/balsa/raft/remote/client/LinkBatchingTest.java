@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
-import io.balsa.raft.runtime.request.FollowUp;
+import io.balsa.raft.typed.FollowUp;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;

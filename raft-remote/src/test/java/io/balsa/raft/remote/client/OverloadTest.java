@@ -7,6 +7,7 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.runtime.request.Completion;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,7 +108,7 @@ class OverloadTest {
         for (int more : List.of(50, 2000, 15_000)) {
             load(client, more);
             group.time.pass(100);
-            CompletableFuture<Applied> renewal = client.proposeRenewal(0, encode(-1));
+            CompletableFuture<Applied> renewal = client.proposeRenewal(0, encode(-1), Completion.ON_EXECUTOR);
             group.time.pass(10);
 
             assertThat(renewal).isCompleted();
@@ -133,7 +134,7 @@ class OverloadTest {
 
     private CompletableFuture<Applied> propose(ClientCore client) {
         int number = proposed++;
-        CompletableFuture<Applied> result = client.propose(0, encode(number));
+        CompletableFuture<Applied> result = client.propose(0, encode(number), Completion.ON_EXECUTOR);
         var unused = result.handle((applied, failure) -> failure == null
                 ? acknowledged.add(number)
                 : ((RaftException) failure).outcome() == Outcome.NOT_APPLIED && notApplied.add(number));

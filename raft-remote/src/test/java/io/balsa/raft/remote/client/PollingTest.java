@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour;
+import io.balsa.raft.runtime.request.Completion;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,6 @@ class PollingTest {
     }
 
     private CompletableFuture<byte[]> watch(Duration maxWait) {
-        return client.awaitChange(0, new byte[0], "0".getBytes(UTF_8), maxWait);
+        return client.awaitChange(0, new byte[0], "0".getBytes(UTF_8), maxWait, Completion.ON_EXECUTOR);
     }
 }

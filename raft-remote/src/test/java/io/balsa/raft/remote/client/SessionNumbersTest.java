@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
+import io.balsa.raft.runtime.request.Completion;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ final class SessionNumbersTest implements Environment {
                 new ClientSettings("shop", List.of(URI.create("http://endpoint.invalid")), second, second, 9, 99, 99);
 
         for (int client = 0; client < 2; client++) {
-            var applied = new ClientCore(settings, this).propose(0, new byte[1]);
+            var applied = new ClientCore(settings, this).propose(0, new byte[1], Completion.ON_EXECUTOR);
             time.finish(applied);
             assertThat(applied.join().index()).isEqualTo(3);
         }

@@ -7,6 +7,7 @@ import io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.WatchBatch;
+import io.balsa.raft.runtime.request.Completion;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -138,7 +139,11 @@ final class WatchRequestsTest implements Environment {
 
     private CompletableFuture<byte[]> watch(int key, int queryBytes) {
         return client.awaitChange(
-                0, ByteBuffer.allocate(queryBytes).putInt(key).array(), new byte[0], Duration.ofHours(1));
+                0,
+                ByteBuffer.allocate(queryBytes).putInt(key).array(),
+                new byte[0],
+                Duration.ofHours(1),
+                Completion.ON_EXECUTOR);
     }
 
     /** Fails unless the endpoint holds a watch of the key, which must therefore have left without delay. */

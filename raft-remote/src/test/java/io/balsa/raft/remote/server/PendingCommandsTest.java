@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionRefusal;
 import io.balsa.raft.session.SessionRequest;
@@ -90,10 +91,13 @@ class PendingCommandsTest {
     /** Completes with the answer or the failure. */
     private CompletableFuture<Object> propose(SessionRequest request) {
         CompletableFuture<Object> outcome = new CompletableFuture<>();
-        commands.propose(
-                node,
-                request.encode(),
-                (answer, failure) -> outcome.complete(failure == null ? SessionAnswer.decode(answer) : failure));
+        try (DeferredWakeups wakeups = new DeferredWakeups()) {
+            commands.propose(
+                    node,
+                    request.encode(),
+                    wakeups,
+                    (answer, failure) -> outcome.complete(failure == null ? SessionAnswer.decode(answer) : failure));
+        }
         return outcome;
     }
 }

@@ -14,6 +14,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.client.ClientSettings;
 import io.balsa.raft.remote.protocol.Item;
+import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.testkit.linearizability.History;
 import io.balsa.raft.testkit.linearizability.LinearizabilityChecker;
 import io.balsa.raft.testkit.linearizability.RegisterModel;
@@ -136,7 +137,8 @@ class RemoteSimulationTest {
             cluster.await("all results", () -> sent.stream().allMatch(each -> each.result.isDone()));
             cluster.advance(3 * SECOND); // delayed batches arrive
             cluster.kill(1);
-            cluster.awaitDone(patient.propose(0, "end".getBytes(UTF_8))).join();
+            cluster.awaitDone(patient.propose(0, "end".getBytes(UTF_8), Completion.ON_EXECUTOR))
+                    .join();
             List<String> journal = cluster.get(2).journal();
             cluster.await("the last command", () -> journal.contains("end"));
             check(journal);
@@ -227,8 +229,8 @@ class RemoteSimulationTest {
                     value.isEmpty() ? new RegisterModel.Get("key") : new RegisterModel.Put("key", value),
                     events++);
             CompletableFuture<?> result = value.isEmpty()
-                    ? client.send(new Item(Item.Kind.LINEARIZABLE_READ, 0, 0, new byte[0]))
-                    : client.propose(0, value.getBytes(UTF_8));
+                    ? client.send(new Item(Item.Kind.LINEARIZABLE_READ, 0, 0, new byte[0]), Completion.ON_EXECUTOR)
+                    : client.propose(0, value.getBytes(UTF_8), Completion.ON_EXECUTOR);
             sent.add(new Sent(id, value, result));
             var unused = result.thenAccept(done -> history.complete(
                     id,

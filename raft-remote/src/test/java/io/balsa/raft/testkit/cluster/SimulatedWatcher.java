@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.client.Environment;
+import io.balsa.raft.runtime.request.Completion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ final class SimulatedWatcher {
         this.environment = environment;
         this.random = random;
         this.acknowledged = acknowledged;
-        idle = client.awaitChange(0, new byte[1], new byte[0], Duration.ofHours(1));
+        idle = client.awaitChange(0, new byte[1], new byte[0], Duration.ofHours(1), Completion.ON_EXECUTOR);
         next();
     }
 
@@ -47,7 +48,7 @@ final class SimulatedWatcher {
         Duration wait = random.nextBoolean() ? Duration.ofHours(1) : Duration.ofMillis(random.nextInt(4000));
         long startNanos = environment.nanoTime();
         List<String> before = acknowledged.get();
-        call = client.awaitChange(0, new byte[0], known.getBytes(UTF_8), wait);
+        call = client.awaitChange(0, new byte[0], known.getBytes(UTF_8), wait, Completion.ON_EXECUTOR);
         var unused = call.whenComplete((bytes, failure) -> {
             if (failure == null) {
                 String answer = new String(bytes, UTF_8);

@@ -9,6 +9,7 @@ import io.balsa.raft.remote.RequestRejectedException;
 import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.client.ClientSettings;
 import io.balsa.raft.remote.protocol.Item;
+import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.cli.HostRunFactory;
 import io.balsa.raft.testkit.cli.TestkitMain;
@@ -62,13 +63,14 @@ public final class RemoteClients implements HostClient.Factory {
 
         @Override
         public CompletableFuture<Applied> propose(int group, byte[] command) {
-            return translated(core.propose(group, command));
+            return translated(core.propose(group, command, Completion.ON_EXECUTOR));
         }
 
         @Override
         public CompletableFuture<byte[]> read(int group, ReadPolicy policy, long minIndex) {
             long history = core.origins().historyOf(group, minIndex);
-            return translated(core.send(new Item(Item.Kind.of(policy), group, minIndex, new byte[0], history)));
+            return translated(core.send(
+                    new Item(Item.Kind.of(policy), group, minIndex, new byte[0], history), Completion.ON_EXECUTOR));
         }
 
         /** The testkit does not know rejections, which promise that a request took no effect. */

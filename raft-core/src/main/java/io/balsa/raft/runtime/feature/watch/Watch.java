@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.feature.watch;
 
 import io.balsa.raft.runtime.request.Completer;
+import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.ReadSlots;
 import java.security.MessageDigest;
@@ -25,13 +26,19 @@ public final class Watch<T> extends ReadSlots.Slot<T> {
         private final long deadlineNanos;
         private final Function<byte[], T> changed;
         private final T unchanged;
+        private final Completion completion;
 
         /**
          * @param changed converts the query's new result into the caller's result. Other watches share the array that
          *     it receives
          */
         public Request(
-                WatchedQuery query, byte[] knownDigest, long deadlineNanos, Function<byte[], T> changed, T unchanged) {
+                WatchedQuery query,
+                byte[] knownDigest,
+                long deadlineNanos,
+                Function<byte[], T> changed,
+                T unchanged,
+                Completion completion) {
             if (knownDigest.length != DIGEST_BYTES) {
                 throw new IllegalArgumentException(
                         "a digest has " + DIGEST_BYTES + " bytes, not " + knownDigest.length);
@@ -41,6 +48,7 @@ public final class Watch<T> extends ReadSlots.Slot<T> {
             this.deadlineNanos = deadlineNanos;
             this.changed = changed;
             this.unchanged = unchanged;
+            this.completion = completion;
         }
 
         WatchedQuery query() {
@@ -54,7 +62,7 @@ public final class Watch<T> extends ReadSlots.Slot<T> {
     private volatile boolean parked;
 
     Watch(ReadSlots readSlots, WatchSlots slots, Request<T> request) {
-        readSlots.super();
+        readSlots.super(request.completion);
         this.slots = slots;
         this.request = request;
     }

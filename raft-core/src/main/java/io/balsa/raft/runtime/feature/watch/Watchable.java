@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A node that serves watches for a caller that knows only the digest of the previous result. A remote endpoint is such
- * a caller.
+ * a caller. The futures bypass the callback executor.
  */
 public interface Watchable {
 

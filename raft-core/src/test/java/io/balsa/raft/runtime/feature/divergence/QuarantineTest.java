@@ -16,6 +16,7 @@ import io.balsa.raft.runtime.apply.StateWithoutSnapshots;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.feature.watch.WatchSlots;
 import io.balsa.raft.runtime.feature.watch.WatchedQuery;
+import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.runtime.request.PendingBatch;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
@@ -88,7 +89,8 @@ class QuarantineTest {
         byte[] known = {1};
         WatchedQuery query = new WatchedQuery(bytes -> known, new byte[0]);
         Watch<byte[]> watch = new WatchSlots(slots, agent::onWatchCancelled)
-                .acquire(new Watch.Request<>(query, Watch.digest(known), 1, answer -> answer, known));
+                .acquire(new Watch.Request<>(
+                        query, Watch.digest(known), 1, answer -> answer, known, Completion.ON_EXECUTOR));
         agent.readAt(0, watch.asRead());
         work();
         assertThat(watch.isParked()).isTrue();

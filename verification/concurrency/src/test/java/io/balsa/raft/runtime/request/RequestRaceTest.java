@@ -19,7 +19,8 @@ class RequestRaceTest {
         Race.explore(() -> {
             ReadSlots slots = new ReadSlots(1, () -> {});
             AtomicInteger granted = new AtomicInteger();
-            Runnable read = () -> granted.addAndGet(slots.tryAcquire().isPresent() ? 1 : 0);
+            Runnable read = () ->
+                    granted.addAndGet(slots.tryAcquire(Completion.ON_EXECUTOR).isPresent() ? 1 : 0);
 
             return Race.of(read, read).then(() -> {
                 assertThat(granted).hasValue(1);
@@ -32,7 +33,8 @@ class RequestRaceTest {
     void aReadThatTimesOutWhileItIsServedFreesItsSlotOnce() {
         Race.explore(() -> {
             ReadSlots slots = new ReadSlots(1, () -> {});
-            ReadSlots.Slot<Integer> slot = slots.<Integer>tryAcquire().orElseThrow();
+            ReadSlots.Slot<Integer> slot =
+                    slots.<Integer>tryAcquire(Completion.ON_EXECUTOR).orElseThrow();
             TimeoutException timeout = new TimeoutException();
             Runnable serve = () -> {
                 slot.release();

@@ -1,0 +1,29 @@
+package io.balsa.raft;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The requests that an endpoint or a coordinator makes of a node, through {@link RaftNode#direct}. Thread-safe. */
+public interface NodeRequests {
+
+    /** Proposes a command; see {@link RaftNode#propose}. */
+    CompletableFuture<Applied> propose(byte[] command);
+
+    /** The channel for session requests; see {@link RaftNode#sessions}. */
+    SessionChannel sessions();
+
+    /** Runs a query; see {@link RaftNode#read(ReadPolicy, long, Supplier)}. */
+    <T> CompletableFuture<T> read(ReadPolicy policy, long minIndex, Supplier<T> query);
+
+    /** Runs an encoded query; see {@link RaftNode#query(ReadPolicy, long, byte[])}. */
+    CompletableFuture<byte[]> query(ReadPolicy policy, long minIndex, byte[] query);
+
+    /** Runs an encoded query; see {@link RaftNode#query(ReadPolicy, byte[])}. */
+    default CompletableFuture<byte[]> query(ReadPolicy policy, byte[] query) {
+        return query(policy, 0, query);
+    }
+
+    /** Waits for a query's answer to change; see {@link RaftNode#awaitChange}. */
+    CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait);
+}

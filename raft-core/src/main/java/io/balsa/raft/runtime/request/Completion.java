@@ -1,0 +1,9 @@
+package io.balsa.raft.runtime.request;
+
+/** Where a node or a client completes the future of a request. */
+public enum Completion {
+    /** Where the application's callbacks run, which may block. */
+    ON_EXECUTOR,
+    /** On the thread that has the result. The callbacks of endpoints and coordinators never block, so they need not queue (ADR 66). */
+    DIRECT
+}
