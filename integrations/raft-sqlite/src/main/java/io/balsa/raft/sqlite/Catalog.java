@@ -21,6 +21,7 @@ final class Catalog {
     static final List<String> OWN_TABLES = List.of(RECORDS, "balsa_strict");
     static final String OWN_SAVEPOINT = "balsa_command";
     static final String OWN_DATABASE = "balsa_scratch";
+    static final String STATISTICS_PREFIX = "sqlite_stat";
 
     /** Virtual tables that show the file's layout or the connection. The driver's build of SQLite has only the first. */
     private static final List<String> LOCAL_TABLES = List.of("dbstat", "sqlite_dbpage", "sqlite_stmt");
@@ -30,7 +31,7 @@ final class Catalog {
                     LOCAL_TABLES,
                     ProgramRules.LOCAL_FUNCTIONS,
                     List.of(OWN_DATABASE, "pragma_", "rollback", "sqlite_schema", "sqlite_master", "sqlite_temp_"),
-                    List.of(Statistics.TABLE_PREFIX))
+                    List.of(STATISTICS_PREFIX))
             .flatMap(List::stream)
             .toList();
 
@@ -79,7 +80,7 @@ final class Catalog {
     }
 
     boolean isStatistics(Tree tree) {
-        return table(tree).orElse("").startsWith(Statistics.TABLE_PREFIX);
+        return table(tree).orElse("").startsWith(STATISTICS_PREFIX);
     }
 
     /** The tables in which virtual tables keep their data, in lower case. */

@@ -186,7 +186,7 @@ final class CheckedConnection implements AutoCloseable {
         List<String> ownTables = mayEditSchema ? ownTables() : List.of();
         T result;
         try {
-            result = db.run(guard, work.body());
+            result = db.run(guard, work.body()::run);
         } catch (SQLException | RuntimeException e) {
             guard.requireNoFault(); // the application may have dropped the cause
             throw e;

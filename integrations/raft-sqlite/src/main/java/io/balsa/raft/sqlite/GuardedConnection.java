@@ -3,6 +3,7 @@ package io.balsa.raft.sqlite;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ApplyScope;
 import java.sql.BatchUpdateException;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -96,7 +97,13 @@ final class GuardedConnection extends JDBC4Connection {
         super("jdbc:sqlite:" + uri, uri, config.toProperties());
     }
 
-    <T> T run(Guard rules, SqliteStateMachine.Query<T> work) throws SQLException {
+    /** Code that uses the connection. */
+    @FunctionalInterface
+    interface Use<T> {
+        T run(Connection db) throws SQLException;
+    }
+
+    <T> T run(Guard rules, Use<T> work) throws SQLException {
         guard = rules;
         try {
             return work.run(this);
@@ -107,7 +114,7 @@ final class GuardedConnection extends JDBC4Connection {
     }
 
     /** Runs the adapter's queries in the middle of the application's work. */
-    <T> T unguarded(SqliteStateMachine.Query<T> query) throws SQLException {
+    <T> T unguarded(Use<T> query) throws SQLException {
         Guard suspended = guard;
         guard = null;
         try {

@@ -72,7 +72,7 @@ final class LocalFaults {
     static boolean mayBeALimit(SQLException fault, Connection db) throws SQLException {
         return fault.getErrorCode() == SQLiteErrorCode.SQLITE_FULL.code
                 && (Sqlite.hasRow(db, "SELECT 1 FROM sqlite_schema WHERE name = 'sqlite_sequence'")
-                        || Sqlite.number(db, "PRAGMA max_page_count") < PageLimit.NONE);
+                        || Sqlite.number(db, "PRAGMA max_page_count") < Sqlite.NO_PAGE_LIMIT);
     }
 
     /** Rethrows a failure unless SQLite rejected the SQL itself. */

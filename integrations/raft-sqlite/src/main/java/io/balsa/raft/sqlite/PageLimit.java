@@ -9,8 +9,6 @@ import java.sql.SQLException;
  */
 final class PageLimit {
 
-    static final long NONE = 0xfffffffeL;
-
     private final Connection db;
     private final Strictness strictness;
     private final boolean configured;
@@ -20,13 +18,13 @@ final class PageLimit {
     PageLimit(Connection db, Strictness strictness) throws SQLException {
         this.db = db;
         this.strictness = strictness;
-        configured = read() < NONE;
+        configured = read() < Sqlite.NO_PAGE_LIMIT;
     }
 
     void lift() throws SQLException {
-        if (!lifted && read() < NONE) {
+        if (!lifted && read() < Sqlite.NO_PAGE_LIMIT) {
             strictness.warn(new Hazard("PRAGMA max_page_count", Hazard.Reason.SKIPPED).toString());
-            set(NONE);
+            set(Sqlite.NO_PAGE_LIMIT);
         }
         lifted = true;
     }
@@ -37,15 +35,15 @@ final class PageLimit {
      */
     long suspend() throws SQLException {
         if (lifted || !configured) {
-            return NONE;
+            return Sqlite.NO_PAGE_LIMIT;
         }
         long limit = read();
-        set(NONE);
+        set(Sqlite.NO_PAGE_LIMIT);
         return limit;
     }
 
     void resume(long limit) throws SQLException {
-        if (limit != NONE) {
+        if (limit != Sqlite.NO_PAGE_LIMIT) {
             set(limit);
         }
     }

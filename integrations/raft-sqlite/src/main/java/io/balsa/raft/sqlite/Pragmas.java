@@ -122,7 +122,7 @@ final class Pragmas {
     static String skip(String sql) {
         return switch (SqlStatement.split(sql).get(0).pragma()) {
             case "optimize" -> "PRAGMA optimize(0)";
-            case "max_page_count" -> "SELECT " + PageLimit.NONE + " AS max_page_count";
+            case "max_page_count" -> "SELECT " + Sqlite.NO_PAGE_LIMIT + " AS max_page_count";
             default -> "PRAGMA shrink_memory";
         };
     }

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 final class Program {
 
     static final int MAIN = 0;
-    static final int TEMP = 1;
+    static final int TEMP = Sqlite.TEMP_DATABASE;
     static final int SCHEMA_ROOT_PAGE = 1;
 
     private static final int ROOT_IS_REGISTER = 0x10;

@@ -39,7 +39,7 @@ final class ReadConnection implements AutoCloseable {
         running = true;
         reusable = true;
         try {
-            return connection.run(this::admit, query);
+            return connection.run(this::admit, query::run);
         } catch (SQLException e) {
             reusable = false; // the error may have ended the transaction
             throw e;

@@ -28,7 +28,7 @@ final class Sql {
         try (Statement statement = db.createStatement();
                 ResultSet databases = statement.executeQuery("PRAGMA database_list")) {
             while (databases.next()) {
-                if (databases.getInt(1) == Program.TEMP) {
+                if (databases.getInt(1) == Sqlite.TEMP_DATABASE) {
                     return true;
                 }
             }

@@ -17,6 +17,8 @@ import java.util.Set;
  */
 record SqlRules(Set<String> ownFunctions, boolean foreignKeys) {
 
+    static final String TIME_FUNCTION = "BALSA_TIME";
+
     static final Set<String> CLOCK_KEYWORDS = Set.of("CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME");
     static final Set<String> DATE_FUNCTIONS =
             Set.of("DATE", "TIME", "DATETIME", "JULIANDAY", "UNIXEPOCH", "STRFTIME", "TIMEDIFF");
@@ -132,7 +134,7 @@ record SqlRules(Set<String> ownFunctions, boolean foreignKeys) {
             return Optional.empty();
         } else if (LOCAL_FUNCTIONS.containsKey(name) && (LOCAL_FUNCTIONS.get(name) > 0 || sql.has(at + 2, ")"))) {
             return Optional.of(local(name));
-        } else if (name.equals(TimeFunction.NAME)) {
+        } else if (name.equals(TIME_FUNCTION)) {
             return hazardIf(true, "balsa_time()", Reason.UNTIMED); // with log time, it is one of the own functions
         }
         return DATE_FUNCTIONS.contains(name) ? checkDateCall(sql, name, at + 2, ends) : Optional.empty();

@@ -13,6 +13,12 @@ import org.sqlite.SQLiteException;
 /** The driver calls that the adapter's classes share. */
 final class Sqlite {
 
+    /** The number of a connection's temporary database. */
+    static final int TEMP_DATABASE = 1;
+
+    /** The largest {@code max_page_count}. */
+    static final long NO_PAGE_LIMIT = 0xfffffffeL;
+
     private static final int BUSY_WAIT_MILLIS = 100;
     private static final int BUSY_RETRIES = 100;
     private static final int PAGES_PER_STEP = 256;

@@ -7,8 +7,6 @@ import java.util.List;
 /** Removes what {@code ANALYZE} stores about the adapter's own tables, which differs between nodes. */
 final class Statistics {
 
-    static final String TABLE_PREFIX = "sqlite_stat";
-
     private static final String TABLE = "main.sqlite_stat1";
 
     private Statistics() {}
@@ -33,7 +31,8 @@ final class Statistics {
     /** These tables would answer to their plain names after a command has dropped the real ones. No cursor may be open. */
     static void dropScratchTables(Connection db) throws SQLException {
         for (String number : List.of("1", "4")) {
-            Sqlite.execute(db, "DROP TABLE IF EXISTS " + Catalog.OWN_DATABASE + "." + TABLE_PREFIX + number);
+            Sqlite.execute(
+                    db, "DROP TABLE IF EXISTS " + Catalog.OWN_DATABASE + "." + Catalog.STATISTICS_PREFIX + number);
         }
     }
 }

@@ -11,15 +11,13 @@ import org.sqlite.Function;
  */
 final class TimeFunction extends Function {
 
-    static final String NAME = "BALSA_TIME";
-
     private OptionalLong time = OptionalLong.empty();
 
     /** An untimed database has no such function, as in earlier releases, whose results it must repeat. */
     void defineIfTimed(Connection db, SqliteCommands commands) throws SQLException {
         if (commands instanceof TimedSqliteCommands) {
             // Without FLAG_DETERMINISTIC, SQLite refuses it in indexes and generated columns.
-            Function.create(db, NAME, this, 0, SqlFunctions.INNOCUOUS);
+            Function.create(db, SqlRules.TIME_FUNCTION, this, 0, SqlFunctions.INNOCUOUS);
         }
     }
 
