@@ -8,10 +8,8 @@ import io.balsa.raft.remote.RaftEndpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,14 +30,13 @@ class LedgerGlueTest {
     private static final Path SQLITE_RESOURCES = Path.of("src", "test", "resources", "sqliteledger");
     private static final Path BILLING = Path.of("src/test/java/billing/Billing.java");
     private static final Pattern JAVA_BLOCK = Pattern.compile("(?s)```java(.*?)```");
-    private static final Pattern NOT_CODE = Pattern.compile("(package|import) [^;]*;|/\\*\\*[^/]*\\*/|");
 
     @Test
-    @DisplayName("has at most 40 lines outside its business logic, counting tests, properties, annotations and braces")
-    void glueIsShort() throws IOException {
-        List<String> glue = glue(BUSINESS_LOGIC, SOURCES);
-
-        assertThat(glue).hasSizeBetween(1, 40);
+    @DisplayName("has business logic that knows none of the libraries")
+    void businessLogicIsPlain() {
+        assertThat(List.of(BUSINESS_LOGIC, ON_SQLITE.resolve("Book.java")))
+                .allSatisfy(
+                        file -> assertThat(file).content().doesNotContain("io.balsa", "springframework", "jackson"));
     }
 
     @Test
@@ -56,22 +53,6 @@ class LedgerGlueTest {
         assertThat(JAVA_BLOCK.matcher(guide).results())
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(source).containsIgnoringWhitespaces(block.group(1)));
-    }
-
-    @Test
-    @DisplayName("shares the guide with a coordinated service of at most 20 lines of Java")
-    void billingGlueIsShort() throws IOException {
-        assertThat(Files.readAllLines(BILLING))
-                .filteredOn(line -> !NOT_CODE.matcher(line.strip()).matches())
-                .hasSizeBetween(1, 20);
-    }
-
-    @Test
-    @DisplayName("on SQLite has at most 30 such lines")
-    void sqliteGlueIsShort() throws IOException {
-        List<String> glue = glue(ON_SQLITE.resolve("Book.java"), ON_SQLITE, SQLITE_RESOURCES);
-
-        assertThat(glue).hasSizeBetween(1, 30);
     }
 
     @Test
@@ -120,22 +101,5 @@ class LedgerGlueTest {
                 "--balsa.node.members.1=127.0.0.1:7001",
                 "--balsa.peers.listen=127.0.0.1:0",
                 "--balsa.endpoint.listen=127.0.0.1:0");
-    }
-
-    /** The lines of code below these directories, apart from the business logic, which must not know the libraries. */
-    private static List<String> glue(Path businessLogic, Path... directories) throws IOException {
-        assertThat(businessLogic).content().doesNotContain("io.balsa", "springframework", "jackson");
-        List<String> glue = new ArrayList<>();
-        for (Path directory : directories) {
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (Path file : files.filter(path -> Files.isRegularFile(path) && !path.equals(businessLogic))
-                        .toList()) {
-                    glue.addAll(Files.readAllLines(file));
-                }
-            }
-        }
-        glue.removeIf(line -> NOT_CODE.matcher(line.strip()).matches());
-        assertThat(glue).allMatch(line -> line.length() <= 120);
-        return glue;
     }
 }

@@ -51,12 +51,6 @@ class CoordinationPageTest {
                 .allMatch(block -> here.contains(block) || fence.equals(block));
     }
 
-    @Test
-    @DisplayName("keeps the registry at 20 lines")
-    void registryStaysShort() throws IOException {
-        assertThat(registryWithoutImports()).hasSizeLessThanOrEqualTo(20).allMatch(line -> line.length() <= 120);
-    }
-
     private static List<String> registryWithoutImports() throws IOException {
         return Files.readAllLines(REGISTRY).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("import "))

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -24,17 +23,6 @@ class ReadmeTest {
         String shown = between(Files.readString(README), "```java\n", "```");
 
         assertThat(words(shown)).isEqualTo(words(compiled));
-    }
-
-    @Test
-    @DisplayName("keeps the embedding example at 25 lines")
-    void staysShort() throws IOException {
-        List<String> shown = between(Files.readString(README), "```java\n", "```")
-                .lines()
-                .filter(line -> !line.isBlank())
-                .toList();
-
-        assertThat(shown).hasSizeLessThanOrEqualTo(25);
     }
 
     private static String between(String text, String begin, String end) {

@@ -55,7 +55,7 @@ final class MutantRunner {
      *
      * @param onKill called from several threads
      * @return the names of the survivors
-     * @throws IllegalStateException if a mutant cannot be built, or a seed also fails without the mutant
+     * @throws IllegalStateException if a mutant cannot be built, or a seed times out or also fails without the mutant
      */
     static List<String> killAll(
             List<Mutant> mutants, ToLongFunction<Mutant> firstSeed, BiConsumer<Mutant, Search.Kill> onKill)

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Searches for a seed that kills a mutant. The seeds run in a {@link MutantWorker}, which is replaced when it hangs.
+ * Searches for a seed that kills a mutant. The seeds run in a {@link MutantWorker}, which is killed when it hangs.
  * Not thread-safe.
  */
 final class Search implements Closeable {
@@ -23,7 +23,7 @@ final class Search implements Closeable {
      * A detected mutant.
      *
      * @param seed the seed whose run detected it
-     * @param invariant the violated invariant; {@link #HUNG} if the run did not end
+     * @param invariant the violated invariant
      */
     record Kill(long seed, String invariant, String message) {}
 
@@ -33,10 +33,7 @@ final class Search implements Closeable {
         NEW_LOADER
     }
 
-    /** Reported instead of an invariant if a run does not end within {@link #SEED_TIMEOUT_SECONDS}. */
-    static final String HUNG = "hung";
-
-    /** How long a seed may take before it counts as hung. A normal run takes about a second. */
+    /** How long a seed may take before the search fails. A normal run takes about a second. */
     static final int SEED_TIMEOUT_SECONDS = Integer.getInteger("mutants.hung", 60);
 
     private static final String END_OF_REPLIES = "";
@@ -53,7 +50,7 @@ final class Search implements Closeable {
         this.name = name;
     }
 
-    /** The first of these seeds that kills the mutant with these classes. */
+    /** The first of these seeds that kills the mutant with these classes. Throws if a run does not end. */
     Optional<Kill> search(Path classes, Loading loading, List<Long> seeds) {
         try {
 
@@ -63,11 +60,10 @@ final class Search implements Closeable {
                 String reply = replies.poll(SEED_TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 if (reply == null || reply.equals(END_OF_REPLIES)) {
                     close();
-                    if (reply != null) { // the worker catches a mutant's errors, so its death is not a kill
-                        throw new IllegalStateException("the worker died at seed " + seed + " of " + classes + "; see "
-                                + directory.resolve(name + ".log"));
-                    }
-                    return Optional.of(new Kill(seed, HUNG, "no end after " + SEED_TIMEOUT_SECONDS + " s"));
+                    // Neither is a kill: a slow machine also times out, and the worker catches a mutant's errors.
+                    String fate = reply == null ? "timed out" : "died";
+                    throw new IllegalStateException("the worker " + fate + " at seed " + seed + " of " + classes
+                            + "; see " + directory.resolve(name + ".log"));
                 }
                 String[] parts = reply.split("\t", 3);
                 if (parts.length == 3) {

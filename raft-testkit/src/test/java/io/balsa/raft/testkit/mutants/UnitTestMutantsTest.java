@@ -1,14 +1,19 @@
 package io.balsa.raft.testkit.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -72,8 +77,24 @@ class UnitTestMutantsTest {
                     assertThat(failures(mutant, build.build(mutant)))
                             .as("with %s", mutant.name())
                             .isNotEmpty()
-                            .noneMatch(LinkageError.class::isInstance);
+                            .noneMatch(LinkageError.class::isInstance)
+                            .anyMatch(failure -> !isTimeout(failure));
                 }));
+    }
+
+    @Test
+    void aTimeoutIsNoKill() {
+        assertThat(isTimeout(new IllegalStateException(new TimeoutException()))).isTrue();
+        assertThat(isTimeout(catchThrowable(
+                        () -> assertThat(new CompletableFuture<String>()).succeedsWithin(Duration.ZERO))))
+                .isTrue();
+        assertThat(isTimeout(new AssertionError("two leaders"))).isFalse();
+    }
+
+    /** A slow machine also times out. This searches the text, because AssertJ only quotes the exception, and Awaitility has its own. */
+    private static boolean isTimeout(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(cause -> cause.toString().contains("TimeoutException"));
     }
 
     private static List<Throwable> failures(Mutant mutant, Path classes) throws ClassNotFoundException {

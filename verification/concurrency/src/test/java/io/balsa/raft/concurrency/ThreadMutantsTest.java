@@ -32,6 +32,9 @@ class ThreadMutantsTest {
     private static final String PACKAGE = "io.balsa.raft.";
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
+    /** Lincheck says "has hung" both of a deadlock that it has found and of a run that timed out. Only the latter has this ending. */
+    private static final String TIMED_OUT = "has hung, see the thread dump";
+
     @Test
     @Tag("long")
     void everyMutantApplies() throws IOException {
@@ -51,7 +54,8 @@ class ThreadMutantsTest {
 
                     assertThat(failureOf(mutant.get("test"), classes))
                             .as(mutant.get("bug"))
-                            .contains(mutant.get("reports"));
+                            .contains(mutant.get("reports"))
+                            .doesNotContain(TIMED_OUT);
                 }));
     }
 
