@@ -216,6 +216,25 @@ final class ArchitectureTest {
                 Map.of("io", low, "directory", low, "snapshot", high, "log", high, "shared", high));
     }
 
+    /** No internal package imports the exported one. */
+    @Test
+    void sqlitePackagesImportInOneDirection() {
+        assertImports(
+                "integrations/raft-sqlite",
+                ROOT + ".sqlite",
+                Map.of(
+                        "jdbc",
+                        Set.of(),
+                        "rules",
+                        Set.of("jdbc"),
+                        "guard",
+                        Set.of("jdbc", "rules"),
+                        "integrity",
+                        Set.of("jdbc"),
+                        "copy",
+                        Set.of("jdbc", "integrity")));
+    }
+
     /** Every kind of run builds on the world. A cluster run also plays the scenarios. */
     @Test
     void simulatorPackagesImportInOneDirection() {

@@ -468,7 +468,7 @@ class OverloadTest {
                 * costMillis[id];
     }
 
-    private static CompletableFuture<byte[]> proposeRemote(RemoteIntake node, byte[] request) {
+    private static CompletableFuture<byte[]> proposeRemote(NodeRuntime node, byte[] request) {
         try (DeferredWakeups wakeups = new DeferredWakeups()) {
             return node.proposeRemote(request, wakeups);
         }

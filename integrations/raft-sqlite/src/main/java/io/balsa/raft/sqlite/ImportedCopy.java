@@ -1,6 +1,9 @@
 package io.balsa.raft.sqlite;
 
 import io.balsa.raft.imports.DatabaseImport;
+import io.balsa.raft.sqlite.guard.Strictness;
+import io.balsa.raft.sqlite.jdbc.Sql;
+import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

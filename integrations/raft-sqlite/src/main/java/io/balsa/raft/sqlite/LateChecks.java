@@ -2,6 +2,12 @@ package io.balsa.raft.sqlite;
 
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.sqlite.CheckedConnection.Work;
+import io.balsa.raft.sqlite.guard.DeferredKeys;
+import io.balsa.raft.sqlite.guard.ProgramGuard;
+import io.balsa.raft.sqlite.guard.RandomRowIds;
+import io.balsa.raft.sqlite.jdbc.GuardedConnection;
+import io.balsa.raft.sqlite.jdbc.Sqlite;
+import io.balsa.raft.sqlite.rules.Scope;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Optional;

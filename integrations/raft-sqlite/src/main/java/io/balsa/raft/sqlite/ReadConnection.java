@@ -1,8 +1,17 @@
 package io.balsa.raft.sqlite;
 
-import io.balsa.raft.sqlite.GuardedConnection.Extent;
-import io.balsa.raft.sqlite.GuardedConnection.Guard;
-import io.balsa.raft.sqlite.Program.Effect;
+import io.balsa.raft.sqlite.jdbc.GuardedConnection;
+import io.balsa.raft.sqlite.jdbc.GuardedConnection.Extent;
+import io.balsa.raft.sqlite.jdbc.GuardedConnection.Guard;
+import io.balsa.raft.sqlite.jdbc.LocalFaults;
+import io.balsa.raft.sqlite.jdbc.SqlStatement;
+import io.balsa.raft.sqlite.jdbc.Sqlite;
+import io.balsa.raft.sqlite.rules.Hazard;
+import io.balsa.raft.sqlite.rules.Pragmas;
+import io.balsa.raft.sqlite.rules.Program;
+import io.balsa.raft.sqlite.rules.Program.Effect;
+import io.balsa.raft.sqlite.rules.Scope;
+import io.balsa.raft.sqlite.rules.SqlRules;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -2,6 +2,7 @@ package io.balsa.raft.sqlite;
 
 import io.balsa.raft.imports.DatabaseImport;
 import io.balsa.raft.imports.DatabaseImport.Stage;
+import io.balsa.raft.sqlite.copy.SqliteCapture;
 import io.balsa.raft.storage.SnapshotFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,5 +1,7 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.sqlite.guard.SqlFunctions;
+import io.balsa.raft.sqlite.rules.SqlRules;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.OptionalLong;

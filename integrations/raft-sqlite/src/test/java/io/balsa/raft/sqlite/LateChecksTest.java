@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.RecordChanges;
+import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.Connection;

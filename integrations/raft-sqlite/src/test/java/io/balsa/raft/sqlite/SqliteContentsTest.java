@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.balsa.raft.Command;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.StateContents;
+import io.balsa.raft.sqlite.copy.SqliteContents;
+import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

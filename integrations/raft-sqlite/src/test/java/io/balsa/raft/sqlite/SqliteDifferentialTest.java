@@ -8,6 +8,7 @@ import io.balsa.raft.FileCapture;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.sqlite.RandomProgram.Feature;
+import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

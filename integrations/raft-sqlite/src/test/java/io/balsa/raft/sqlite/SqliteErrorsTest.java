@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.sqlite.jdbc.GuardedConnection;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import io.balsa.raft.Command;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.RecordChanges;
+import io.balsa.raft.sqlite.copy.SqliteCapture;
+import io.balsa.raft.sqlite.jdbc.Sqlite;
 import io.balsa.raft.storage.SnapshotFile;
 import io.balsa.raft.testkit.conformance.DatabaseConformance;
 import io.balsa.raft.testkit.conformance.DatabaseUnderTest;

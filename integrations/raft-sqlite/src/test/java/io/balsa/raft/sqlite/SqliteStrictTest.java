@@ -7,6 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.sqlite.guard.Strictness;
+import io.balsa.raft.sqlite.jdbc.SqlStatement;
+import io.balsa.raft.sqlite.jdbc.Sqlite;
+import io.balsa.raft.sqlite.rules.Hazard;
+import io.balsa.raft.sqlite.rules.Pragmas;
+import io.balsa.raft.sqlite.rules.Scope;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -1,6 +1,9 @@
 package io.balsa.raft.sqlite;
 
 import io.balsa.raft.fuzzing.Target;
+import io.balsa.raft.sqlite.jdbc.SqlStatement;
+import io.balsa.raft.sqlite.rules.Scope;
+import io.balsa.raft.sqlite.rules.SqlRules;
 import java.util.List;
 import java.util.Set;
 

@@ -1,0 +1,475 @@
+package io.balsa.raft.sqlite.jdbc;
+
+import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.runtime.state.ApplyScope;
+import java.sql.BatchUpdateException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteConfig;
+import org.sqlite.core.CoreResultSet;
+import org.sqlite.core.CoreStatement;
+import org.sqlite.core.DB;
+import org.sqlite.jdbc4.JDBC4Connection;
+import org.sqlite.jdbc4.JDBC4PreparedStatement;
+import org.sqlite.jdbc4.JDBC4Statement;
+
+/**
+ * The driver's connection, which shows the application's SQL to a guard before SQLite sees it, and closes the cursors that the
+ * application leaves open. It is a subclass because {@code Function.create} and its like accept no wrapper. Not thread-safe.
+ */
+public final class GuardedConnection extends JDBC4Connection {
+
+    /** How much of a text the driver runs. */
+    public enum Extent {
+        FIRST_STATEMENT,
+        ALL_STATEMENTS
+    }
+
+    /** Sees the application's statements before SQLite does, and may refuse them. */
+    @FunctionalInterface
+    public interface Guard {
+
+        /** Returns the SQL to run, or throws to refuse it. */
+        String admit(String sql, Extent extent) throws SQLException;
+
+        /** Whether scripts and batches run one statement at a time, each after a call of {@link #inspect}. */
+        default boolean inspects() {
+            return false;
+        }
+
+        /**
+         * Like {@link #admit}, for the first statement of an admitted text, just before it is prepared or run. SQL that this method
+         * runs on the connection is not guarded.
+         */
+        default String inspect(String sql) throws SQLException {
+            return sql;
+        }
+
+        /** Whether {@link #failed} also gets the errors of result sets. */
+        default boolean watchesRows() {
+            return false;
+        }
+
+        /** Whether watched result sets need a {@link LayoutMask}. */
+        default boolean masksLayout() {
+            return false;
+        }
+
+        /** Called with an error before the application gets it. */
+        default void failed(SQLException failure) {}
+
+        /** Called after JDBC's rollback to a savepoint. */
+        default void rolledBack() {}
+
+        /** Called before an admitted prepared statement runs once. */
+        default void bound(@Nullable Object[] parameters) {}
+
+        /** Called before an admitted prepared statement runs for each set of parameters. */
+        default void startBatch(String sql, @Nullable Object[] parameters) {}
+
+        /** Called when that batch has ended or failed. */
+        default void endBatch() {}
+    }
+
+    @FunctionalInterface
+    private interface Call<T> {
+        T run() throws SQLException;
+    }
+
+    @FunctionalInterface
+    private interface Action {
+        void run() throws SQLException;
+    }
+
+    private final List<Cursor> cursors = new ArrayList<>();
+    private @Nullable Guard guard; // null for the adapter's own SQL
+    private @Nullable CoreStatement selectRowId;
+
+    /** Takes a URI, because the driver would take a question mark in a plain path for the start of options. */
+    public GuardedConnection(String uri, SQLiteConfig config) throws SQLException {
+        super("jdbc:sqlite:" + uri, uri, config.toProperties());
+    }
+
+    /** Code that uses the connection. */
+    @FunctionalInterface
+    public interface Use<T> {
+        T run(Connection db) throws SQLException;
+    }
+
+    public <T> T run(Guard rules, Use<T> work) throws SQLException {
+        guard = rules;
+        try {
+            return work.run(this);
+        } finally {
+            guard = null;
+            closeCursors();
+        }
+    }
+
+    /** Runs the adapter's queries in the middle of the application's work. */
+    public <T> T unguarded(Use<T> query) throws SQLException {
+        Guard suspended = guard;
+        guard = null;
+        try {
+            return query.run(this);
+        } finally {
+            guard = suspended;
+        }
+    }
+
+    /** Runs the adapter's SQL, also in the middle of the application's. */
+    public void executeUnguarded(String sql) throws SQLException {
+        getDatabase().exec(sql, false);
+    }
+
+    // An open cursor would pin an old state for the next query, or lock a table for the next command.
+    private void closeCursors() throws SQLException {
+        while (!cursors.isEmpty()) {
+            Cursor cursor = cursors.remove(cursors.size() - 1);
+            cursor.listed = false;
+            if (!isClosed()) {
+                cursor.close();
+            }
+        }
+    }
+
+    private long lastRowId() throws SQLException {
+        if (selectRowId == null) {
+            selectRowId = new JDBC4PreparedStatement(this, "SELECT last_insert_rowid()");
+        }
+        return Sql.number(selectRowId);
+    }
+
+    private String admit(String sql, Extent extent) throws SQLException {
+        return guard == null ? sql : guard.admit(sql, extent);
+    }
+
+    private String admit(String sql) throws SQLException {
+        return inspect(admit(sql, Extent.FIRST_STATEMENT));
+    }
+
+    private boolean inspects() {
+        return guard != null && guard.inspects();
+    }
+
+    private String inspect(String sql) throws SQLException {
+        Guard inspector = guard;
+        return inspector != null && inspector.inspects() ? unguarded(db -> inspector.inspect(sql)) : sql;
+    }
+
+    private <T> T watch(Call<T> call) throws SQLException {
+        try {
+            return call.run();
+        } catch (SQLException e) {
+            if (guard != null) {
+                guard.failed(e);
+            }
+            throw e;
+        }
+    }
+
+    /** Runs a JDBC method that stands for a statement. */
+    private void watchAs(String sql, Action action) throws SQLException {
+        watch(() -> {
+            admit(sql);
+            action.run();
+            return sql;
+        });
+    }
+
+    private @Nullable ResultSet watchRows(@Nullable ResultSet rows, CoreStatement statement, String sql)
+            throws SQLException {
+        if (rows == null || guard == null || !guard.watchesRows()) {
+            return rows;
+        }
+        return WatchedRows.of(rows, guard, guard.masksLayout() ? LayoutMask.of(this, statement, sql) : null);
+    }
+
+    @Override
+    public Statement createStatement(int type, int concurrency, int holdability) throws SQLException {
+        checkOpen();
+        checkCursor(type, concurrency, holdability);
+        return new Plain();
+    }
+
+    @Override
+    public PreparedStatement prepareStatement(String sql, int type, int concurrency, int holdability)
+            throws SQLException {
+        checkOpen();
+        checkCursor(type, concurrency, holdability);
+        return watch(() -> new Prepared(admit(sql))); // preparing is enough to apply some pragmas
+    }
+
+    @Override
+    public void commit() throws SQLException {
+        watchAs("COMMIT", super::commit);
+    }
+
+    @Override
+    public void rollback() throws SQLException {
+        watchAs("ROLLBACK", super::rollback);
+    }
+
+    @Override
+    public void setAutoCommit(boolean autoCommit) throws SQLException {
+        if (autoCommit == getAutoCommit()) {
+            super.setAutoCommit(autoCommit);
+        } else {
+            watchAs(autoCommit ? "COMMIT" : "BEGIN", () -> super.setAutoCommit(autoCommit));
+        }
+    }
+
+    @Override
+    public Savepoint setSavepoint() throws SQLException {
+        return watch(() -> {
+            admit("SAVEPOINT s");
+            return super.setSavepoint();
+        });
+    }
+
+    @Override
+    public Savepoint setSavepoint(String name) throws SQLException {
+        return watch(() -> {
+            admit("SAVEPOINT s");
+            return super.setSavepoint(name);
+        });
+    }
+
+    @Override
+    public void releaseSavepoint(Savepoint savepoint) throws SQLException {
+        watch(() -> {
+            super.releaseSavepoint(savepoint);
+            return savepoint;
+        });
+    }
+
+    @Override
+    public void rollback(Savepoint savepoint) throws SQLException {
+        watch(() -> {
+            super.rollback(savepoint);
+            return savepoint;
+        });
+        if (guard != null) {
+            guard.rolledBack();
+        }
+    }
+
+    /** The rows of a statement, listed from its execution until it or the application's work ends. */
+    private final class Cursor {
+
+        private final CoreStatement statement;
+        private final CoreResultSet rows;
+        private boolean listed;
+
+        Cursor(CoreStatement statement, CoreResultSet rows) {
+            this.statement = statement;
+            this.rows = rows;
+        }
+
+        String open(String sql) throws SQLException {
+            return inspect(open(sql, Extent.FIRST_STATEMENT));
+        }
+
+        String open(String sql, Extent extent) throws SQLException {
+            if (guard != null && !listed) {
+                listed = true;
+                cursors.add(this);
+            }
+            return admit(sql, extent);
+        }
+
+        void forget() {
+            if (listed) {
+                listed = false;
+                cursors.remove(cursors.lastIndexOf(this));
+            }
+        }
+
+        void close() throws SQLException {
+            if (statement.pointer != null && !statement.pointer.isClosed()) {
+                rows.close();
+            }
+            // An execute() whose rows were never requested leaves a closed result set, and a statement that still runs.
+            if (statement.pointer != null && !statement.pointer.isClosed()) {
+                statement.pointer.safeRunInt(DB::reset);
+            }
+        }
+    }
+
+    // The driver's other execute methods call the ones below, or are not supported.
+    private final class Plain extends JDBC4Statement {
+
+        private final Cursor cursor = new Cursor(this, rs);
+
+        Plain() {
+            super(GuardedConnection.this);
+        }
+
+        @Override
+        public boolean execute(String text) throws SQLException {
+            return watch(() -> super.execute(cursor.open(text)));
+        }
+
+        @Override
+        public ResultSet executeQuery(String text) throws SQLException {
+            return watch(() -> super.executeQuery(cursor.open(text)));
+        }
+
+        @Override
+        public long executeLargeUpdate(String text) throws SQLException {
+            return watch(() -> {
+                String script = cursor.open(text, Extent.ALL_STATEMENTS);
+                return inspects() ? executeEach(script) : super.executeLargeUpdate(script);
+            });
+        }
+
+        // A statement can be compiled only after those before it have run.
+        private long executeEach(String script) throws SQLException {
+            long changes = 0;
+            String indent = "";
+            for (String statement : SqlStatement.pieces(script)) {
+                if (LibraryFeature.SQL_EXACT_GUARDS.isActiveAt(ApplyScope.libraryLevel())) {
+                    clearGeneratedKeys(); // their open cursor would disturb VACUUM and case_sensitive_like
+                }
+                changes += super.executeLargeUpdate(inspect(indent + statement));
+                indent = " "; // the driver takes a text that starts with BACKUP or RESTORE for its own command
+            }
+            return changes;
+        }
+
+        @Override
+        public long[] executeLargeBatch() throws SQLException {
+            return watch(() -> inspects() && batchPos > 0 ? executeEachEntry() : super.executeLargeBatch());
+        }
+
+        private long[] executeEachEntry() throws SQLException {
+            Object[] entries = Arrays.copyOf(batch, batchPos);
+            clearBatch();
+            long[] changes = new long[entries.length];
+            for (int i = 0; i < entries.length; i++) {
+                try {
+                    super.addBatch(inspect((String) entries[i]));
+                    changes[i] = super.executeLargeBatch()[0];
+                } catch (SQLException e) {
+                    Throwable cause = e instanceof BatchUpdateException && e.getCause() != null ? e.getCause() : e;
+                    int[] counts = Arrays.stream(changes)
+                            .mapToInt(count -> (int) count)
+                            .toArray();
+                    throw new BatchUpdateException(
+                            "batch entry " + i + ": " + cause.getMessage(), null, 0, counts, cause);
+                }
+            }
+            return changes;
+        }
+
+        @Override
+        public @Nullable ResultSet getResultSet() throws SQLException {
+            return watchRows(super.getResultSet(), this, sql);
+        }
+
+        @Override
+        public void addBatch(String text) throws SQLException {
+            super.addBatch(cursor.open(text, Extent.FIRST_STATEMENT));
+        }
+
+        @Override
+        public void close() throws SQLException {
+            cursor.forget();
+            super.close();
+        }
+    }
+
+    // Each execution is admitted again, because a statement that the application keeps can outlive the rules it was
+    // prepared under.
+    private final class Prepared extends JDBC4PreparedStatement {
+
+        private final Cursor cursor = new Cursor(this, rs);
+        private final GeneratedKey key = new GeneratedKey(GuardedConnection.this);
+
+        Prepared(String text) throws SQLException {
+            super(GuardedConnection.this, text);
+        }
+
+        private void admitOnce() throws SQLException {
+            cursor.open(sql);
+            if (guard != null && batch != null) {
+                guard.bound(batch);
+            }
+        }
+
+        @Override
+        public void updateGeneratedKeys() throws SQLException {
+            if (getConnectionConfig().isGetGeneratedKeys() && GeneratedKey.isInsert(sql)) {
+                key.set(lastRowId());
+            } else {
+                super.updateGeneratedKeys();
+            }
+        }
+
+        @Override
+        public ResultSet getGeneratedKeys() throws SQLException {
+            return key.isSet() ? key.rows() : super.getGeneratedKeys();
+        }
+
+        @Override
+        public @Nullable ResultSet getResultSet() throws SQLException {
+            return watchRows(super.getResultSet(), this, sql);
+        }
+
+        @Override
+        public boolean execute() throws SQLException {
+            return watch(() -> {
+                admitOnce();
+                return super.execute();
+            });
+        }
+
+        @Override
+        public ResultSet executeQuery() throws SQLException {
+            return watch(() -> {
+                admitOnce();
+                return super.executeQuery();
+            });
+        }
+
+        @Override
+        public long executeLargeUpdate() throws SQLException {
+            return watch(() -> {
+                admitOnce();
+                return super.executeLargeUpdate();
+            });
+        }
+
+        @Override
+        public long[] executeLargeBatch() throws SQLException {
+            return watch(() -> {
+                cursor.open(sql);
+                Guard observer = guard;
+                if (observer == null || batch == null) {
+                    return super.executeLargeBatch();
+                }
+                observer.startBatch(sql, batch);
+                try {
+                    return super.executeLargeBatch();
+                } finally {
+                    observer.endBatch();
+                }
+            });
+        }
+
+        @Override
+        public void close() throws SQLException {
+            key.closeRows();
+            cursor.forget();
+            super.close();
+        }
+    }
+}
