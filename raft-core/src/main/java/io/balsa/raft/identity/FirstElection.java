@@ -100,7 +100,7 @@ public final class FirstElection {
     }
 
     /** Whether an operator has asked for the bootstrap that is under way. If so, no other check applies. */
-    public boolean isRequested(Message message) {
+    public boolean isOperatorBootstrap(Message message) {
         return requested || isRequestedElection(message);
     }
 

@@ -88,12 +88,12 @@ public final class HistoryRules {
      */
     boolean hasRivalFirstEntry(PeerFacts peer) {
         History own = log.latestHistory();
-        return isOriginal(own)
-                && isOriginal(peer.history())
+        return hasIdInFirstEntry(own)
+                && hasIdInFirstEntry(peer.history())
                 && own.id() != peer.history().id();
     }
 
-    private static boolean isOriginal(History history) {
+    private static boolean hasIdInFirstEntry(History history) {
         return history.exists() && !history.upgraded() && history.forks().isEmpty();
     }
 

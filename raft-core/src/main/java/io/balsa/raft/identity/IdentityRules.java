@@ -97,8 +97,9 @@ public final class IdentityRules {
             election.beforeFirstEntries(peer);
         }
         boolean answersRival = message instanceof AppendEntriesAccepted && histories.hasRivalFirstEntry(peer);
-        boolean isLateVote =
-                message instanceof RequestVoteReply && server.seats().isVoteForLostStore(peer);
+        boolean isLateVote = message instanceof RequestVoteReply vote
+                && vote.granted()
+                && server.seats().isVoteForLostStore(peer);
         return answersRival || isLateVote ? Verdict.DROPPED : Verdict.ADMITTED;
     }
 

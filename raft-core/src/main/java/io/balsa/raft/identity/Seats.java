@@ -27,7 +27,7 @@ public final class Seats {
     private final ServerFacts server;
     private final boolean marked;
     private final EarlierReleases earlierReleases;
-    private @Nullable Confirmation confirmation;
+    private @Nullable Confirmation latestConfirmation;
 
     /** @param marked see {@link StoreOrigin#marked} */
     public Seats(ServerFacts server, boolean marked) {
@@ -73,18 +73,19 @@ public final class Seats {
     }
 
     /**
-     * A marked store does not campaign from an empty seat without a confirmation. Suppose that node 2 missed the bootstrap, so that only a
-     * later entry names its lost store. A copy that ends before that entry shows node 2 as a voter, and shows no loss. If node 3 is wiped
-     * too, and the copy names no store for it either, the two would form a majority without the write.
+     * A marked store does not campaign from an empty seat without a confirmation. Suppose that the first entry names no store, and
+     * that node 3 is wiped too. Both copy only that entry, which shows them as voters and shows no loss. They would elect node 2.
      */
     public boolean isUnconfirmed() {
         boolean hasEmptySeat =
                 marked && server.lastIndex() > 0 && server.hasSeat() && server.storeInSeat(server.self()) == 0;
-        return hasEmptySeat && !earlierReleases.confirmsSeat() && (confirmation == null || !isValid(confirmation));
+        return hasEmptySeat
+                && !earlierReleases.confirmsSeat()
+                && (latestConfirmation == null || !isValid(latestConfirmation));
     }
 
     public void onConfirmed(Confirmation received) {
-        confirmation = received;
+        latestConfirmation = received;
         earlierReleases.onConfirmed(received);
     }
 

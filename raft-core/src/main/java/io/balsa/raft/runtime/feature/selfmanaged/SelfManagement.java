@@ -145,7 +145,7 @@ public final class SelfManagement implements Duty, MessageFilter {
     @Override
     public boolean admits(Message message, Stamp peer, Cycle cycle) {
         return survey.admits(peer, message, cycle.nowNanos(), listening.lastsAt(cycle.nowNanos()))
-                || (survey.isActive() && election.isRequested(message));
+                || (survey.isActive() && election.isOperatorBootstrap(message));
     }
 
     @Override

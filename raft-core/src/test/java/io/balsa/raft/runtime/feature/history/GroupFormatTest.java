@@ -246,6 +246,7 @@ final class GroupFormatTest {
         assertThat(HexFormat.of().formatHex(closed.withOpenWindow(true).encode()))
                 .isEqualTo(hex);
         assertThat(open.recordsOpenWindow()).isTrue();
+        assertThat(open.initialStores()).isEqualTo(closed.initialStores());
         assertThat(open.withOpenWindow(false)).isEqualTo(closed);
         assertThat(closed.recordsOpenWindow()).isFalse();
     }
