@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.MemberStatus;
 import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
@@ -16,7 +17,6 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.EventType;
 import io.balsa.raft.event.RaftEvent;
-import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
@@ -283,18 +283,22 @@ class HealthTest {
     }
 
     @Test
-    void aLeaderWhoseFirstCommitWasSlowIsReadyOnlyOnceItCanConfirmReads() {
-        try (SteppedCluster slow =
-                new SteppedCluster(3, SteppedNode.config().checkQuorum(false).build())) {
-            slow.loses = AppendEntries.class::isInstance;
-            RaftNode leader = slow.node(slow.awaitLeader());
-            slow.advance(SteppedNode.config().build().silenceThreshold().plusSeconds(1));
-            assertThat(leader.health().has(RaftHealth.Kind.BEHIND)).isTrue();
-
+    void aLeaderIsNotReadyWhileItsReadsWaitForAQuorum() {
+        RaftConfig config = SteppedNode.config().build();
+        try (SteppedCluster slow = new SteppedCluster(3, config)) {
+            long id = slow.awaitLeader();
+            RaftNode leader = slow.node(id);
+            slow.advance(Duration.ofSeconds(1));
             slow.loses = HeartbeatReply.class::isInstance;
-            List.copyOf(slow.lost).forEach(slow::deliver);
-            slow.advance(Duration.ofMillis(300));
-            assertThat(leader.status().commitIndex()).isPositive();
+
+            CompletableFuture<Long> read = leader.readIndex();
+            for (long millis = -500; millis < config.silenceThreshold().toMillis(); millis += 100) {
+                assertThat(slow.propose(id, "keeps the quorum")).isCompleted();
+                slow.advance(Duration.ofMillis(100));
+            }
+
+            assertThat(read).isNotDone();
+            assertThat(leader.health().has(RaftHealth.Kind.BEHIND)).isTrue();
             assertThat(leader.health().ready()).isFalse();
 
             slow.loses = message -> false;

@@ -35,11 +35,11 @@ public final class LagMonitor implements Duty {
     private final long recoveredIndex;
     private final IndexAges unapplied = new IndexAges();
     private final IndexAges unreplicated = new IndexAges();
+    private final IndexAges unanswered = new IndexAges();
     private long lastRead;
     private long electedNanos;
     private boolean awaitedFirstCommit;
-    private long roundBeforeCommit;
-    private volatile boolean cannotServe;
+    private volatile boolean cannotCommit;
 
     /** @param thresholdNanos the lag that health reports */
     public LagMonitor(
@@ -92,18 +92,14 @@ public final class LagMonitor implements Duty {
             replicatedIndex = Math.min(replicatedIndex, followers.get(i).matchIndex());
         }
         unreplicated.update(core.lastIndex(), replicatedIndex, cycle.nowNanos());
+        unanswered.update(requests.lastRead(), requests.answeredRead(), cycle.nowNanos());
 
-        // A leader answers no read before it has committed in its term, and a quorum has confirmed a later round.
+        // A leader answers no read before it has committed an entry of its term.
         boolean awaitsFirstCommit =
                 core.role() == RaftRole.LEADER && core.termAt(core.commitIndex()) != core.currentTerm();
         electedNanos = awaitedFirstCommit ? electedNanos : cycle.nowNanos();
         awaitedFirstCommit = awaitsFirstCommit;
-        if (awaitsFirstCommit) {
-            roundBeforeCommit = core.heartbeatRound();
-            cannotServe = cycle.nowNanos() - electedNanos >= thresholdNanos;
-        } else if (cannotServe) {
-            cannotServe = core.role() == RaftRole.LEADER && !core.hasLedAfter(roundBeforeCommit);
-        }
+        cannotCommit = awaitsFirstCommit && cycle.nowNanos() - electedNanos >= thresholdNanos;
 
         // A node that is not ready gets no reads, so it must find out by itself when they work again.
         if (catchUp.readsTimeOut() && !requests.isReading(lastRead)) {
@@ -139,9 +135,12 @@ public final class LagMonitor implements Duty {
                             ? entries + " committed entries are not applied yet"
                             : "its log lacks committed entries; check its disk and its link to the leader"));
         }
-        if (cannotServe) {
+        if (cannotCommit) {
             return Optional.of(
-                    "this leader has been unable to serve since its election; check its followers' disks and links");
+                    "this leader has committed nothing since its election; check its followers' disks and links");
+        }
+        if (unanswered.nanosSincePassed(requests.answeredRead(), clock.nanoTime()) >= thresholdNanos) {
+            return Optional.of("this server's reads wait too long for a quorum; check the leader's links");
         }
         return catchUp.readsTimeOut()
                 ? Optional.of("the leader does not confirm this server's reads; check the link to the leader")

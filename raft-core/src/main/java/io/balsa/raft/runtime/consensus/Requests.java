@@ -21,7 +21,6 @@ import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.storage.LogPosition;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -40,7 +39,7 @@ public final class Requests {
     private final AdminRequests admin;
     private final CatchUpMonitor catchUp;
     // Only the consensus agent uses these collections, unless the agent hangs: see failAll.
-    private final Map<Long, List<PendingRead<?>>> reads = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<Long, List<PendingRead<?>>> reads = new ConcurrentSkipListMap<>();
     private final Deque<PendingBatch> appended =
             new ConcurrentLinkedDeque<>(); // not known to be committed; in the order of the log
     private final Deque<Proposed> proposed = new ConcurrentLinkedDeque<>(); // awaiting a notice
@@ -135,6 +134,16 @@ public final class Requests {
     long read(List<PendingRead<?>> batch) {
         reads.put(++lastRead, batch);
         return lastRead;
+    }
+
+    long lastRead() {
+        return lastRead;
+    }
+
+    /** The number up to which the core has answered every batch of reads. Called by any thread. */
+    long answeredRead() {
+        Long oldest = reads.ceilingKey(0L);
+        return oldest == null ? Long.MAX_VALUE : oldest - 1;
     }
 
     /** Whether the core has yet to answer these reads. */
