@@ -231,7 +231,7 @@ public interface RaftNode extends NodeRequests, AutoCloseable {
      * node's own threads, so their callbacks must never block. Endpoints and coordinators use them, so that a busy executor delays neither.
      *
      * <p>The default implementation returns this node, which bypasses nothing. A wrapper should return its delegate's view, wrapped
-     * if it has to see these requests too.
+     * if it has to see these requests too. Endpoints and coordinators never ask a dynamic proxy for its view.
      */
     default NodeRequests direct() {
         return this;

@@ -11,7 +11,9 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import org.awaitility.Awaitility;
@@ -80,19 +82,20 @@ class BlockedCallbacksTest {
     }
 
     @Test
-    void anEndpointUsesTheDirectViewThatAWrapperForwards() throws Exception {
-        List<Integer> ports = Ports.free(2);
-        RaftNode node = start(1, ports);
-        start(2, ports);
+    void anEndpointDoesNotBypassADynamicProxy() throws Exception {
+        RaftNode node = resources.own(Account.startAlone(directory));
+        Set<String> called = ConcurrentHashMap.newKeySet();
         RaftNode wrapper = (RaftNode) Proxy.newProxyInstance(
-                RaftNode.class.getClassLoader(),
-                new Class<?>[] {RaftNode.class},
-                (proxy, method, arguments) -> method.invoke(node, arguments));
+                RaftNode.class.getClassLoader(), new Class<?>[] {RaftNode.class}, (proxy, method, arguments) -> {
+                    called.add(method.getName());
+                    return method.invoke(node, arguments);
+                });
 
         RemoteGroup group = connect(wrapper, RaftClient.builder());
 
         assertThat(group.propose(new byte[8]).get().index()).isPositive();
         assertThat(group.read(ReadPolicy.LINEARIZABLE, TOTAL).get()).isNotEmpty();
+        assertThat(called).contains("sessions").containsAnyOf("query", "read");
     }
 
     private RaftNode start(int id, List<Integer> ports) {

@@ -492,7 +492,8 @@ public final class Coordinator implements AutoCloseable {
          * {@link io.balsa.raft.RaftConfig#forwardProposals}: otherwise writes fail and leases are lost whenever another node leads.
          */
         public Coordinator build(RaftNode node) {
-            return build(new LocalChannel(Objects.requireNonNull(node, "node").direct()));
+            Objects.requireNonNull(node, "node");
+            return build(new LocalChannel(Connection.isProxy(node) ? node : node.direct()));
         }
 
         /**

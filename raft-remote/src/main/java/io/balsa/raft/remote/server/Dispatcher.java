@@ -180,8 +180,8 @@ public final class Dispatcher {
         CompletableFuture<byte[]> read;
         try {
             read = queries.isEmpty()
-                    ? node.direct().query(policy, item.minIndex(), item.payload())
-                    : node.direct()
+                    ? PendingCommands.requestsOf(node).query(policy, item.minIndex(), item.payload())
+                    : PendingCommands.requestsOf(node)
                             .read(
                                     policy,
                                     item.minIndex(),

@@ -1,11 +1,13 @@
 package io.balsa.raft.remote.server;
 
+import io.balsa.raft.NodeRequests;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.RemoteIntake;
 import io.balsa.raft.session.SessionRequest;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -90,6 +92,11 @@ final class PendingCommands {
     private static CompletableFuture<byte[]> submit(RaftNode node, byte[] request, DeferredWakeups wakeups) {
         return node instanceof RemoteIntake intake
                 ? intake.proposeRemote(request, wakeups)
-                : node.direct().sessions().propose(request);
+                : requestsOf(node).sessions().propose(request);
+    }
+
+    /** A dynamic proxy forwards {@code direct()} unawares, and the view would then bypass the proxy's own work. */
+    static NodeRequests requestsOf(RaftNode node) {
+        return Proxy.isProxyClass(node.getClass()) ? node : node.direct();
     }
 }
