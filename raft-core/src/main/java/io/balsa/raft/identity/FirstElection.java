@@ -25,7 +25,7 @@ import java.util.TreeMap;
  *   <caption>What each kind of bootstrap requires. {@link Evidence} of an existing history forbids all three.</caption>
  *   <tr><th>kind</th><th>who starts it</th><th>what the candidate needs beside a majority</th><th>empty seats</th></tr>
  *   <tr><td>automatic</td><td>any voter</td><td>every member has replied or is unreachable, or time is up</td><td>for silent voters</td></tr>
- *   <tr><td>self-managed</td><td>any voter</td><td>the same, and a {@link BootstrapSurvey} by each participant</td><td>none</td></tr>
+ *   <tr><td>self-managed</td><td>any voter</td><td>the same, and a {@link BootstrapSurvey} by each participant</td><td>for voters whose own messages are lost</td></tr>
  *   <tr><td>explicit</td><td>an {@link OperatorBootstrap}</td><td>a vote from the surveyed store of every voter</td><td>none</td></tr>
  * </table>
  *
