@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * What differs if an earlier release wrote the first entry, or created this store. Such an entry names no store, so every seat is empty until
  * the first membership entry. These rules narrow that window, and cannot close it: an unmarked store that is not self-managed campaigns
- * without them.
+ * without them, and a confirmation may predate a write.
  *
  * <p>Both rules prevent the same loss. Nodes 1 and 2 commit a write while node 3 has only the first entry. Node 2 is wiped. Nothing tells
  * node 3 that the vote of node 2 comes from another store, so node 3 must hear from <em>every</em> voter that none is ahead of it.

@@ -93,6 +93,17 @@ public final class HistoryRules {
                 && own.id() != peer.history().id();
     }
 
+    /**
+     * Whether a second first leader of this term contacts this empty node, which has no entry to tell the two apart. The core would stop at
+     * two leaders of one term, although no data is at stake.
+     */
+    boolean isFromSecondFirstLeader(Message message) {
+        return server.lastIndex() == 0
+                && isFromLeader(message)
+                && message.term() == server.currentTerm()
+                && !server.leader().orElse(message.from()).equals(message.from());
+    }
+
     private static boolean hasIdInFirstEntry(History history) {
         return history.exists() && !history.upgraded() && history.forks().isEmpty();
     }

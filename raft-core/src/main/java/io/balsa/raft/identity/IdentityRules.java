@@ -93,6 +93,9 @@ public final class IdentityRules {
             boolean changesNoState = message instanceof PreVote || message instanceof RemovalInquiry;
             return changesNoState ? Verdict.ADMITTED : Verdict.DROPPED;
         }
+        if (histories.isFromSecondFirstLeader(message)) {
+            return Verdict.DROPPED;
+        }
         if (message instanceof AppendEntries && server.lastIndex() == 0) {
             election.beforeFirstEntries(peer);
         }

@@ -272,10 +272,7 @@ final class DiskNode {
             try {
                 receive(packet);
             } catch (SafetyViolation e) {
-                if (core.lastIndex() > 0) {
-                    throw new Violation("H1: " + self + " stops at " + packet + ": " + e.getMessage(), e);
-                }
-                return handle(Action.RESTART); // an empty node stops if two rival first leaders of one term reach it
+                throw new Violation("H1: " + self + " stops at " + packet + ": " + e.getMessage(), e);
             }
         } else {
             act((Action) stimulus);

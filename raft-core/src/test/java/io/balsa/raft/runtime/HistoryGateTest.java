@@ -12,6 +12,7 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Readiness;
 import io.balsa.raft.identity.History;
 import io.balsa.raft.message.AppendEntriesAccepted;
@@ -50,6 +51,27 @@ final class HistoryGateTest {
 
         node.acknowledge();
         assertThat(node.status().commitIndex()).isPositive();
+    }
+
+    @Test
+    void keepsAnEmptyNodeWithTheFirstOfTwoLeadersOfOneTerm() {
+        try (SteppedNode empty = new SteppedNode(3).start()) {
+            for (long leader = 2; leader <= 3; leader++) {
+                Stamp stamp = new Stamp(
+                        History.of(leader),
+                        false,
+                        Levels.BASELINE,
+                        SupportedLevels.DEFAULT,
+                        leader,
+                        0,
+                        Readiness.READY);
+                empty.transport.receive(stamp, new Heartbeat(1, NodeId.of(leader), ONE, 0, 1));
+                empty.agents.runAll();
+            }
+
+            assertThat(empty.node.health().live()).isTrue();
+            assertThat(empty.status().leader().orElseThrow().id()).isEqualTo(TWO);
+        }
     }
 
     @Test
