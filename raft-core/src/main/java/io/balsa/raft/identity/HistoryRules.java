@@ -104,6 +104,18 @@ public final class HistoryRules {
                 && !server.leader().orElse(message.from()).equals(message.from());
     }
 
+    /**
+     * Whether a peer that is behind still leads an earlier term of this cluster. The core only replies to such a heartbeat with its term.
+     * Without CheckQuorum, nothing else would depose that leader, and it would refuse every pre-vote.
+     */
+    boolean isFromDeposedLeader(PeerFacts peer, Message message) {
+        return message instanceof Heartbeat
+                && message.term() < server.currentTerm()
+                && !peer.established()
+                && !peer.isAbsent()
+                && (hasRivalFirstEntry(peer) || log.isEnrolled(peer.storeId()));
+    }
+
     private static boolean hasIdInFirstEntry(History history) {
         return history.exists() && !history.upgraded() && history.forks().isEmpty();
     }

@@ -87,7 +87,7 @@ public final class IdentityRules {
         } else if (trust == HistoryRules.Verdict.FOREIGN) {
             return Verdict.SENDER_FOREIGN;
         } else if (trust == HistoryRules.Verdict.BEHIND && HistoryRules.claimsAuthority(message)) {
-            return Verdict.SENDER_BEHIND;
+            return histories.isFromDeposedLeader(peer, message) ? Verdict.ADMITTED : Verdict.SENDER_BEHIND;
         }
         if (peer.isAbsent() && log.requiresHistoryIds()) {
             boolean changesNoState = message instanceof PreVote || message instanceof RemovalInquiry;

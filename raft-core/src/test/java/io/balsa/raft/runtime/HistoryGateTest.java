@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime;
 
 import static io.balsa.raft.runtime.SteppedNode.ONE;
+import static io.balsa.raft.runtime.SteppedNode.THREE;
 import static io.balsa.raft.runtime.SteppedNode.TWO;
 import static io.balsa.raft.runtime.SteppedNode.append;
 import static io.balsa.raft.runtime.SteppedNode.at;
@@ -72,6 +73,18 @@ final class HistoryGateTest {
             assertThat(empty.node.health().live()).isTrue();
             assertThat(empty.status().leader().orElseThrow().id()).isEqualTo(TWO);
         }
+    }
+
+    @Test
+    void tellsALeaderWhoseFirstEntryHasLostOfTheLaterTerm() {
+        node.acknowledge();
+        node.receive(new Heartbeat(3, THREE, ONE, 0, 1));
+        Stamp rival = new Stamp(History.of(7), false, Levels.BASELINE, SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
+
+        node.transport.receive(rival, new Heartbeat(2, TWO, ONE, 0, 1));
+        node.agents.runAll();
+
+        assertThat(node.transport.takeSent()).anyMatch(reply -> reply.to().equals(TWO) && reply.term() == 3);
     }
 
     @Test
