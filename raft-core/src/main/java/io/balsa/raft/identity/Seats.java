@@ -53,7 +53,11 @@ public final class Seats {
         return voter.report() instanceof Report.Vote vote && !server.last().isAtLeastAsUpToDateAs(vote.last());
     }
 
-    /** @param mayStartLog whether the {@link FirstElection} lets this server campaign with an empty log */
+    /**
+     * Whether this store may start an election.
+     *
+     * @param mayStartLog whether the {@link FirstElection} lets this server campaign with an empty log
+     */
     public boolean mayCampaign(boolean mayStartLog) {
         return server.hasSeat() && !hasLostStore() && (server.lastIndex() == 0 ? mayStartLog : !isUnconfirmed());
     }
