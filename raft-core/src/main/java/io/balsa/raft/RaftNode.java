@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * Commands, membership changes, transfers and snapshots are not withdrawn: they may still take effect, and hold their
  * capacity until they finish.
  */
-public interface RaftNode extends NodeRequests, AutoCloseable {
+public interface RaftNode extends AutoCloseable {
 
     /**
      * Recovers from storage, starts listening and begins to take part in the cluster. Does not wait for a leader.
@@ -74,7 +74,6 @@ public interface RaftNode extends NodeRequests, AutoCloseable {
      *     {@link OutcomeUnknownException}, {@link StateDivergedException} or {@link NodeStoppedException}. There is no
      *     timeout, but a leader without a quorum steps down within about two election timeouts and fails its proposals
      */
-    @Override
     CompletableFuture<Applied> propose(byte[] command);
 
     /**
@@ -93,13 +92,11 @@ public interface RaftNode extends NodeRequests, AutoCloseable {
      * @param query owned by the node after the call; do not modify it
      * @throws UnsupportedOperationException if the state machine is not a {@link QueryHandler}
      */
-    @Override
     default CompletableFuture<byte[]> query(ReadPolicy policy, byte[] query) {
         return query(policy, 0, query);
     }
 
     /** Like {@link #query(ReadPolicy, byte[])}, but also waits for an index, as {@link #read(ReadPolicy, long, Supplier)} does. */
-    @Override
     default CompletableFuture<byte[]> query(ReadPolicy policy, long minIndex, byte[] query) {
         throw new UnsupportedOperationException(getClass().getName() + " has no encoded queries");
     }
@@ -120,7 +117,6 @@ public interface RaftNode extends NodeRequests, AutoCloseable {
      * @return the first differing answer; after {@code maxWait}, the unchanged one; or a failure of {@link #query}
      * @throws UnsupportedOperationException if the state machine is not a {@link QueryHandler}
      */
-    @Override
     default CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
         return PollingWatch.start(bytes -> query(ReadPolicy.LINEARIZABLE, bytes), query, known, maxWait);
     }
@@ -149,7 +145,6 @@ public interface RaftNode extends NodeRequests, AutoCloseable {
      * @param minIndex the index to apply before the query runs. There is no timeout: if it is never reached, the future
      *     stays pending until it is cancelled or the node closes
      */
-    @Override
     <T> CompletableFuture<T> read(ReadPolicy policy, long minIndex, Supplier<T> query);
 
     /**
@@ -223,18 +218,17 @@ public interface RaftNode extends NodeRequests, AutoCloseable {
     }
 
     /** The channel for {@link RaftSession#open} and {@link RaftSession#resume}. Each call appends at most once. */
-    @Override
     SessionChannel sessions();
 
     /**
      * This node's requests, with futures that bypass the {@linkplain Builder#callbackExecutor callback executor}. They complete on the
      * node's own threads, so their callbacks must never block. Endpoints and coordinators use them, so that a busy executor delays neither.
      *
-     * <p>The default implementation returns this node, which bypasses nothing. A wrapper should return its delegate's view, wrapped
+     * <p>The default implementation calls this node's own methods, which bypass nothing. A wrapper should return its delegate's view, wrapped
      * if it has to see these requests too. Endpoints and coordinators never ask a dynamic proxy for its view.
      */
     default NodeRequests direct() {
-        return this;
+        return NodeRequests.of(this);
     }
 
     /** The snapshots of this node. */

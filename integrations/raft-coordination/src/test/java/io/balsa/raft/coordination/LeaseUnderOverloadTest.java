@@ -96,8 +96,8 @@ class LeaseUnderOverloadTest {
         }
         RaftNode leader = nodes.leader();
         RaftNode follower = nodes.get(leader.identity().node().value() % 3 + 1);
-        connect(Place.IN_LEADER, new LocalChannel(leader));
-        connect(Place.IN_FOLLOWER, new LocalChannel(follower));
+        connect(Place.IN_LEADER, new LocalChannel(leader.direct()));
+        connect(Place.IN_FOLLOWER, new LocalChannel(follower.direct()));
         connect(Place.REMOTE_AT_LEADER, remoteChannelTo(leader));
         connect(Place.REMOTE_AT_FOLLOWER, remoteChannelTo(follower));
     }

@@ -97,6 +97,6 @@ final class PendingCommands {
 
     /** A dynamic proxy forwards {@code direct()} unawares, and the view would then bypass the proxy's own work. */
     static NodeRequests requestsOf(RaftNode node) {
-        return Proxy.isProxyClass(node.getClass()) ? node : node.direct();
+        return Proxy.isProxyClass(node.getClass()) ? NodeRequests.of(node) : node.direct();
     }
 }
