@@ -145,8 +145,9 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
     }
 
     private void endPeriod(long nowNanos) {
-        long totalNanos = Math.max(workedNanos, pace.workedNanos(core.commitIndex(), nowNanos));
-        double share = (double) (totalNanos - workedNanos) / (nowNanos - periodStartNanos);
+        // The total includes an estimate of unfinished work, so it can fall after a stall.
+        long totalNanos = pace.workedNanos(core.commitIndex(), nowNanos);
+        double share = (double) Math.max(0, totalNanos - workedNanos) / (nowNanos - periodStartNanos);
         load = core.commitIndex() == 0 ? 0 : Math.min(Stamp.FULL_LOAD, 1 + (int) (share * Stamp.FULL_LOAD));
         if (candidates != null && delaysClients()) {
             compare(candidates, nowNanos);
