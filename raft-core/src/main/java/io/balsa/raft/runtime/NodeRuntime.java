@@ -364,7 +364,8 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
 
     @Override
     public CompletableFuture<Void> terminated() {
-        return terminated.await();
+        RunningNode node = running;
+        return node == null ? terminated.await() : ownedBy(node, terminated.await());
     }
 
     // --- for a multi-group host ---
@@ -736,7 +737,10 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
         if (node == null || state != State.RUNNING || failure.get() != null) {
             return CompletableFuture.failedFuture(notRunning());
         }
-        CompletableFuture<T> future = request.apply(node);
+        return ownedBy(node, request.apply(node));
+    }
+
+    private static <T> CompletableFuture<T> ownedBy(RunningNode node, CompletableFuture<T> future) {
         if (future instanceof OwnedFuture<T> owned) {
             owned.setOwner(node.replica.apply);
         }

@@ -109,6 +109,7 @@ final class FirstMistakesTest {
                 () -> session.propose(new byte[8]),
                 session::keepAlive,
                 node::barrier,
+                node::terminated,
                 node::awaitLeader,
                 node::transferLeadership,
                 () -> node.membership().setPriority(1, 2),
