@@ -382,9 +382,7 @@ public final class Doctor {
                                 + (hosts.isEmpty() ? "" : " with --group"))
                 .or(this::overload)
                 .or(() -> ownProblem(
-                        "VERSIONS_DIFFER",
-                        Finding.VERSIONS_DIFFER,
-                        "finish the deployment or roll it back, then run 'verify'"))
+                        "VERSIONS_DIFFER", Finding.VERSIONS_DIFFER, "once all members run one build, run 'verify'"))
                 .or(() ->
                         ownProblem("COMMAND_SKIPPED", Finding.COMMAND_SKIPPED, "a note says when the setting can go"));
     }
