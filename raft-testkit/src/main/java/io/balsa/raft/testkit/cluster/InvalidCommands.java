@@ -32,7 +32,7 @@ final class InvalidCommands {
 
     private static final byte[] PREFIX =
             ("delete " + RegisterWorkload.UNUSED_KEY + " ").getBytes(StandardCharsets.UTF_8);
-    private static final long MAX_GAP_NANOS = 500_000_000;
+    private static final long MAX_GAP_NANOS = 250_000_000;
 
     private final ClusterRun run;
     private final Draws draws;
