@@ -28,7 +28,7 @@ final class MembershipChanger {
 
     private static final int DEFERRAL_TIMEOUTS = 2;
 
-    /** A repeatable request that was refused for a transient reason, and is retried until its deadline. */
+    /** A request that was refused for a transient reason, and is retried until its deadline. */
     private record Deferred(Input.ChangeRequested input, long deadlineNanos) {}
 
     private final RaftCore core;
@@ -74,7 +74,7 @@ final class MembershipChanger {
         try {
             begin(request.input);
         } catch (ChangedMembership.Refused e) {
-            boolean mayWait = request.input.repeatable()
+            boolean mayWait = (request.input.repeatable() || (awaitsOwnEntry() && isValid(request.input)))
                     && deferred.size() < MAX_WAITING
                     && core.nowNanos() - request.deadlineNanos < 0;
             if (mayWait && isTransient(e.reason())) {
@@ -83,6 +83,33 @@ final class MembershipChanger {
                 core.emit(new Notice.ChangeRefused(request.input.request(), e.reason()));
             }
         }
+    }
+
+    /** Whether changes are blocked by an entry that no caller of this leader knows of, such as its no-op or a record of store ids. */
+    private boolean awaitsOwnEntry() {
+        return !canAppend() && !awaitsCommit() && !log.membership().isJoint();
+    }
+
+    /** A request that waits gets an unknown outcome if the node stops, so an invalid request does not wait. */
+    private boolean isValid(Input.ChangeRequested input) {
+        try {
+            targetOf(input);
+            return true;
+        } catch (ChangedMembership.Refused e) {
+            return false;
+        }
+    }
+
+    private Membership targetOf(Input.ChangeRequested input) throws ChangedMembership.Refused {
+        MembershipChange change = input.change();
+        long index = log.membershipIndex();
+        if (change.expectedIndex().orElse(index) != index) {
+            throw new ChangedMembership.Refused(ChangeRefusal.MEMBERSHIP_HAS_CHANGED);
+        }
+        Membership before = log.membership();
+        return input.repeatable()
+                ? ChangedMembership.ofRepeated(before, change, log)
+                : ChangedMembership.of(before, change);
     }
 
     /** Whether the reason usually goes away by itself, as it does after an election or an interrupted change. */
@@ -102,14 +129,8 @@ final class MembershipChanger {
         if (!input.repeatable() && waiting.stream().anyMatch(earlier -> earlier.isRepeatedBy(change))) {
             throw new ChangedMembership.Refused(ChangeRefusal.CHANGE_IN_PROGRESS);
         }
-        long index = log.membershipIndex();
-        if (change.expectedIndex().orElse(index) != index) {
-            throw new ChangedMembership.Refused(ChangeRefusal.MEMBERSHIP_HAS_CHANGED);
-        }
         Membership before = log.membership();
-        Membership target = input.repeatable()
-                ? ChangedMembership.ofRepeated(before, change, log)
-                : ChangedMembership.of(before, change);
+        Membership target = targetOf(input);
         if (!target.equals(before) && !hasQuorum(target)) {
             throw new ChangedMembership.Refused(ChangeRefusal.QUORUM_LOST);
         }

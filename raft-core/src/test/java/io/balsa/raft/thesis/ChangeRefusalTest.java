@@ -45,6 +45,15 @@ class ChangeRefusalTest {
         assertThat(server.core().membership()).isEqualTo(before);
     }
 
+    /** Requests the change, and lets two election timeouts pass in which a follower replies only to heartbeats. */
+    private static void changeWithoutCommits(TestServer leader, MembershipChange change) {
+        leader.sync();
+        change(leader, change);
+        for (long waited = 0; waited < 2 * ELECTION_TIMEOUT; waited += Setup.HEARTBEAT) {
+            replyToHeartbeat(leader, 2, Actions.nextRound(leader), /* storeId= */ 0);
+        }
+    }
+
     private static void assertRefused(MembershipChange change, ChangeRefusal reason) {
         assertRefused(leaderWithLearner(), server -> change(server, change), reason);
     }
@@ -60,11 +69,20 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("by a leader that has committed nothing in its term")
+    @DisplayName("by a leader that commits nothing in its term for two election timeouts")
     void notReady() {
         assertRefused(
                 Setup.cluster(3).newlyElected(1),
-                server -> change(server, begin().addLearner(member(4))),
+                server -> changeWithoutCommits(server, begin().addLearner(member(4))),
+                ChangeRefusal.NOT_READY);
+    }
+
+    @Test
+    @DisplayName("at once by a new leader, if waiting would not help")
+    void invalidAtANewLeader() {
+        assertRefused(
+                Setup.cluster(3).newlyElected(1),
+                server -> change(server, begin().promote(id(9))),
                 ChangeRefusal.NOT_READY);
     }
 

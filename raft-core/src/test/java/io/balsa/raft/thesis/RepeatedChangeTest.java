@@ -92,6 +92,30 @@ class RepeatedChangeTest {
         leader.receive(new Heartbeat(leader.core().currentTerm() + 1, id(2), id(1), 0, 1));
     }
 
+    @Test
+    @DisplayName("waits for a new leader's no-op, but not for another caller's change")
+    void waitsForTheNoOp() {
+        leader = Setup.cluster(3).newlyElected(1);
+
+        change(begin().addLearner(member(4)));
+        change(begin().addLearner(member(5)));
+        acknowledgeUntilIdle(2, 3);
+
+        assertThat(outcomes()).containsExactly("2 CHANGE_IN_PROGRESS", "1 done");
+    }
+
+    @Test
+    @DisplayName("waits for the entry in which the leader records store ids")
+    void waitsForTheStoreIds() {
+        reportStores();
+        assertThat(leader.core().membershipIndex()).isGreaterThan(leader.core().commitIndex());
+
+        change(begin().addLearner(member(4)));
+        acknowledgeUntilIdle(2, 3);
+
+        assertThat(outcomes()).containsExactly("1 done");
+    }
+
     @Nested
     @DisplayName("that waits for its learner")
     class Waiting {
@@ -299,12 +323,16 @@ class RepeatedChangeTest {
         }
     }
 
-    private void recordStores() {
+    private void reportStores() {
         for (long waited = 0; waited <= 2 * ELECTION_TIMEOUT; waited += HEARTBEAT) {
             long round = Actions.nextRound(leader);
             replyToHeartbeat(leader, 2, round, /* storeId= */ 22);
             replyToHeartbeat(leader, 3, round, /* storeId= */ 33);
         }
+    }
+
+    private void recordStores() {
+        reportStores();
         acknowledgeUntilIdle(2, 3);
         assertThat(leader.core().membership().storeOf(id(3))).isEqualTo(33);
     }

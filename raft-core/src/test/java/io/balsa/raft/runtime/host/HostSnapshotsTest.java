@@ -38,11 +38,9 @@ final class HostSnapshotsTest {
             receiver.join(group, THREE.subList(0, 1)).join();
         }
 
-        // A new group refuses changes while it records its store and activates its levels.
         sender.groups()
-                .forEach(group -> Hosts.eventually(
-                        () -> assertThat(sender.group(group).membership().addLearner(2, "host2"))
-                                .succeedsWithin(PATIENCE)));
+                .forEach(group -> assertThat(hosts.leader(group).membership().addLearner(2, "host2"))
+                        .succeedsWithin(PATIENCE));
 
         sender.groups().forEach(group -> cluster.awaitCall(group, "restored"));
     }

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.fixtures.nodes.Nodes;
@@ -17,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
@@ -142,17 +139,9 @@ class PeerAddressTest {
             leader.awaitLeader().join();
             leader.propose(new byte[1]).join();
 
-            // A new leader records its store id in a membership change of its own.
-            var members = await().atMost(Duration.ofSeconds(30))
-                    .ignoreExceptionsMatching(e -> e.getCause() instanceof ChangeRefusedException refused
-                            && refused.reason() == ChangeRefusal.CHANGE_IN_PROGRESS)
-                    .until(
-                            () -> leader.membership()
-                                    .addVoter(3, second.address())
-                                    .get(),
-                            Objects::nonNull);
+            var added = leader.membership().addVoter(3, second.address());
 
-            assertThat(members.voters()).contains(NodeId.of(3));
+            assertThat(added).succeedsWithin(Duration.ofSeconds(30)).matches(members -> members.isVoter(NodeId.of(3)));
         }
     }
 

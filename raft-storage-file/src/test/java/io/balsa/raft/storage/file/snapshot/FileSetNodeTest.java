@@ -35,7 +35,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -112,17 +111,6 @@ class FileSetNodeTest {
         return leader.snapshots().covering(index).get().index();
     }
 
-    /** A new leader records its store id in a membership change of its own, which may still be in progress. */
-    private static void addLearner(RaftNode leader) throws Exception {
-        try {
-            leader.membership().addLearner(2, "local:2").get();
-        } catch (ExecutionException e) {
-            assertThat(e).hasMessageContaining("change in progress");
-            leader.propose(new byte[1]).get();
-            addLearner(leader);
-        }
-    }
-
     private static void assertRestored(Database copy, Database original) throws IOException {
         assertThat(copy.restores).isPositive();
         assertThat(copy.files).hasSameSizeAs(original.files);
@@ -145,7 +133,7 @@ class FileSetNodeTest {
         long first = writeAndSnapshot(leader, 200_000, 0, 10);
         RaftNode joiner = start(2, to.equals("file") ? FileStorage.open(root.resolve("2")) : new MemoryStorage(), copy);
 
-        addLearner(leader);
+        leader.membership().addLearner(2, "local:2").get();
         CompletableFuture<Long> installed = joiner.awaitApplied(first);
         for (int size = 1; size < 50 && !installed.isDone(); size++) {
             writeAndSnapshot(leader, size);
