@@ -29,7 +29,16 @@ final class RoundsTest {
     /** Has its own readings of the kernel, so that those of the real machine are not used. */
     private static Map<String, Double> quiet(double rate) {
         return Map.of(
-                "rate", rate, Machine.CORES_OF_OTHERS, 0.0, Machine.CORES_WITHHELD, 0.0, Machine.CORES_THROTTLED, 0.0);
+                "rate",
+                rate,
+                Machine.CORES_OF_OTHERS,
+                0.0,
+                Machine.CORES_OF_KERNEL,
+                0.0,
+                Machine.CORES_WITHHELD,
+                0.0,
+                Machine.CORES_THROTTLED,
+                0.0);
     }
 
     private static Map<String, Double> measured(double rate, double coresOfOthers) {
@@ -110,6 +119,8 @@ final class RoundsTest {
                 "balsa",
                 SETTING,
                 () -> Map.of(
+                        Machine.CORES_OF_KERNEL,
+                        0.0,
                         Machine.CORES_OF_OTHERS,
                         0.1,
                         Machine.CORES_OF_IDLE_SUBJECTS,
