@@ -50,12 +50,23 @@ public final class Joiner {
      */
     public void update() {
         if (asking
-                && (confirmed || core.role() == RaftRole.LEADER)
+                && (confirmed || core.role() == RaftRole.LEADER || isConfirmedByLog())
                 && core.leader().isPresent()
                 && isMember()
                 && core.termAt(core.commitIndex()) == core.currentTerm()) {
             asking = false;
         }
+    }
+
+    /**
+     * Whether the membership is committed, and so is an entry that the leader appended after it replied to this process. No removal
+     * from before this process started can follow that entry. On a congested link, entries can arrive long before a confirmation.
+     */
+    private boolean isConfirmedByLog() {
+        LogPosition replied = core.leader().map(this::heardFrom).orElse(LogPosition.ZERO);
+        return replied.term() == core.currentTerm()
+                && replied.index() < core.commitIndex()
+                && core.membershipIndex() <= core.commitIndex();
     }
 
     /** The end of the peer's log, by its latest reply. An earlier reply, or another peer's, may be about another history. */
