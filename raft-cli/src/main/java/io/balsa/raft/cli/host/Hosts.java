@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
@@ -164,9 +165,25 @@ public final class Hosts {
 
     /** Each host's report on a group, whether or not it has a replica. */
     public List<Replica> ask(int group) {
-        return clients.values().stream()
-                .map(host -> new Replica(host.group(group)))
-                .toList();
+        return confirmed(
+                clients.keySet(),
+                () -> clients.values().stream()
+                        .map(host -> new Replica(host.group(group)))
+                        .toList());
+    }
+
+    /**
+     * Repeats a survey that shows a lost quorum. The hosts reply in turn, so a new group may commit after the first hosts reported no
+     * entries. The second survey begins after that commit.
+     */
+    static List<Replica> confirmed(Set<Long> running, Supplier<List<Replica>> survey) {
+        List<Replica> reports = survey.get();
+        boolean showsLoss = GroupView.of(
+                        reports.stream().filter(Replica::isStored).toList())
+                .values()
+                .stream()
+                .anyMatch(group -> group.lostQuorum(running).isPresent());
+        return showsLoss ? survey.get() : reports;
     }
 
     /** The stored replicas of a group, of which there must be one. */
@@ -188,7 +205,9 @@ public final class Hosts {
 
     /** Every group that has a replica on a running host. */
     SortedMap<Integer, GroupView> groups() {
-        return GroupView.of(clients.values().stream().flatMap(Hosts::list).toList());
+        return GroupView.of(confirmed(
+                clients.keySet(),
+                () -> clients.values().stream().flatMap(Hosts::list).toList()));
     }
 
     boolean hasDeleted(long host, int group) {
