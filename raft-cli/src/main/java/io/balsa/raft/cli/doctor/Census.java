@@ -2,6 +2,7 @@ package io.balsa.raft.cli.doctor;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.cli.host.GroupView;
+import io.balsa.raft.cli.host.Hosts;
 import io.balsa.raft.cli.host.Replica;
 import java.time.Duration;
 import java.util.Collection;
@@ -28,13 +29,13 @@ record Census(Collection<GroupView> groups, Map<Integer, Long> goals) {
     private static final Duration GRACE = Duration.ofSeconds(2);
     private static final long FIRST_PAUSE_MILLIS = 20;
 
-    static Census take(Supplier<List<Replica>> replicas) throws InterruptedException {
+    static Census take(Set<Long> running, Supplier<List<Replica>> replicas) throws InterruptedException {
         Map<Integer, Long> goals = new HashMap<>();
         long firstNanos = 0;
         for (long pause = FIRST_PAUSE_MILLIS; ; pause *= 2) {
             long lookNanos = System.nanoTime();
             firstNanos = pause == FIRST_PAUSE_MILLIS ? lookNanos : firstNanos;
-            SortedMap<Integer, GroupView> groups = GroupView.of(replicas.get());
+            SortedMap<Integer, GroupView> groups = GroupView.of(Hosts.confirmed(running, replicas));
             groups.forEach((id, group) -> goals.putIfAbsent(id, group.current().commitIndex()));
             Census census = new Census(groups.values(), goals);
             if (groups.values().stream().allMatch(group -> census.lagging(group).isEmpty())

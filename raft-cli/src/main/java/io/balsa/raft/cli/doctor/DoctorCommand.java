@@ -148,7 +148,9 @@ public final class DoctorCommand extends Subcommand {
                 answers.put(server, Map.of("error", response.error()));
             }
         }
-        Census census = Census.take(() -> replicas(reports, failures));
+        Set<Long> running =
+                Set.copyOf(reports.values().stream().map(ServerReport::id).toList());
+        Census census = Census.take(running, () -> replicas(reports, failures));
         Optional<PolicyFindings> policy = PolicyFindings.of(survey.reports(), census);
         List<String> notes = new ArrayList<>(census.notes());
         policy.map(PolicyFindings::notes).ifPresent(notes::addAll);

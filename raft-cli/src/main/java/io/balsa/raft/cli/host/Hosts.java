@@ -176,7 +176,7 @@ public final class Hosts {
      * Repeats a survey that shows a lost quorum. The hosts reply in turn, so a new group may commit after the first hosts reported no
      * entries. The second survey begins after that commit.
      */
-    static List<Replica> confirmed(Set<Long> running, Supplier<List<Replica>> survey) {
+    public static List<Replica> confirmed(Set<Long> running, Supplier<List<Replica>> survey) {
         List<Replica> reports = survey.get();
         boolean showsLoss = GroupView.of(
                         reports.stream().filter(Replica::isStored).toList())

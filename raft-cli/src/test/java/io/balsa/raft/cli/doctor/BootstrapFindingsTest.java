@@ -8,9 +8,11 @@ import io.balsa.raft.cli.host.GroupView;
 import io.balsa.raft.cli.host.Replica;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -113,6 +115,27 @@ class BootstrapFindingsTest {
 
         assertThat(diagnosis.finding()).isEqualTo(Finding.UNHEALTHY);
         assertThat(diagnosis.sentence()).contains("n3 has not run", "'remove' a voter");
+    }
+
+    @Test
+    @DisplayName("reports a lost quorum only if the voters are still empty after it saw a commit")
+    void commitDuringTheSurvey() throws InterruptedException {
+        List<JsonNode> early = List.of(waiting(1), waiting(2), holder(3, 9));
+        List<JsonNode> late = List.of(holder(1, 9), waiting(2), holder(3, 9));
+
+        assertThat(lossIn(early, late)).isEmpty();
+        assertThat(lossIn(early, early)).isPresent();
+    }
+
+    private static Optional<Diagnosis> lossIn(List<JsonNode> first, List<JsonNode> second) throws InterruptedException {
+        Set<Long> running = Set.of(1L, 2L, 3L);
+        Iterator<List<JsonNode>> surveys = List.of(first, second).iterator();
+        Census census = Census.take(
+                running,
+                () -> surveys.next().stream()
+                        .map(report -> Replica.ofNode(0, report))
+                        .toList());
+        return new GroupFindings(census, running, /* hosted= */ false).lostQuorum();
     }
 
     private static Doctor doctor(int silent, JsonNode... reports) {
