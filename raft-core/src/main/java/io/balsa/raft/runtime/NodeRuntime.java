@@ -25,6 +25,7 @@ import io.balsa.raft.SessionChannel;
 import io.balsa.raft.SnapshotAdmin;
 import io.balsa.raft.StateContents;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.async.PollingWatch;
 import io.balsa.raft.cluster.Member;
@@ -469,7 +470,12 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
 
     private QueryHandler queryHandler() {
         if (!(parts.stateMachine() instanceof QueryHandler handler)) {
-            throw new UnsupportedOperationException("the state machine does not implement QueryHandler");
+            RunningNode node = running;
+            boolean timed = node == null
+                    ? parts.stateMachine() instanceof TimedStateMachine
+                    : node.replica.replicated.time().isUsed();
+            throw new UnsupportedOperationException(
+                    NodeRequests.NO_QUERY_HANDLER + (timed ? "" : " (and is not timed)"));
         }
         return handler;
     }

@@ -1,6 +1,7 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.runtime.request.NodeRequests;
 import io.balsa.raft.typed.ServiceChannel;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -90,6 +91,8 @@ final class GroupCheck {
             return Arrays.equals(answer, Reply.of(Status.LEASE_ENDED).encode()) ? null : foreign(null);
         } else if (isRejection(failure, "FORBIDDEN")) {
             return null; // a client may have only the right to write
+        } else if (String.valueOf(failure.getMessage()).endsWith(NodeRequests.NO_QUERY_HANDLER)) {
+            return null; // a wrapper needs log time for leases, but need not forward queries
         }
         boolean isUnknownQuery = failure instanceof UnsupportedOperationException
                 || failure instanceof IllegalArgumentException

@@ -7,6 +7,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
@@ -33,6 +34,23 @@ class GroupCheckTest {
         @Override
         public byte[] query(byte[] query) {
             return queries.query(query);
+        }
+    }
+
+    private record WithoutQueries(TimedStateMachine machine, boolean usesTime) implements TimedStateMachine {
+        @Override
+        public byte[] apply(Command command) {
+            return machine.apply(command);
+        }
+
+        @Override
+        public long nextDeadline() {
+            return machine.nextDeadline();
+        }
+
+        @Override
+        public void advance(long now) {
+            machine.advance(now);
         }
     }
 
@@ -65,6 +83,25 @@ class GroupCheckTest {
                 new Wrapper(machine, machine),
                 Set.of(Right.WRITE),
                 coordinator -> assertThat(coordinator.put("a", "").join()).isPositive());
+    }
+
+    @Test
+    void aTimedWrapperNeedsNoQueries() {
+        locallyAndRemotely(
+                new WithoutQueries(new CoordinationStateMachine(), /* usesTime= */ true),
+                Set.of(Right.READ, Right.WRITE),
+                coordinator -> assertThat(
+                                coordinator.lease(Duration.ofMinutes(1)).join().isValid())
+                        .isTrue());
+    }
+
+    @Test
+    void anAdapterThatUsesNoTimeIsRefused() {
+        locallyAndRemotely(
+                new WithoutQueries(new CoordinationStateMachine(), /* usesTime= */ false),
+                Set.of(Right.READ, Right.WRITE),
+                coordinator -> assertThatThrownBy(coordinator.put("a", "")::join)
+                        .hasMessageContaining("its own cluster or group"));
     }
 
     @Test

@@ -14,6 +14,12 @@ import java.util.function.Supplier;
  */
 public interface NodeRequests {
 
+    /**
+     * The message, in every release, with which a timed state machine without a handler refuses a query. A coordinator relies on the text,
+     * which is all that the client protocol carries (ADR 111).
+     */
+    String NO_QUERY_HANDLER = "the state machine does not implement QueryHandler";
+
     /** An application's wrapper of a node sees each request in its ordinary methods. */
     static NodeRequests of(RaftNode node) {
         return node instanceof RemoteIntake intake && intake.is(node) ? intake.direct() : new WrappedRequests(node);
