@@ -61,7 +61,7 @@ final class PolicyFaults {
             case BLACKOUT ->
                 cluster.servers.forEach(
                         server -> nemesis.crash(server.simulated, draws.between(0, 2 * timeoutNanos), draws));
-            case LOSS -> lose(victim);
+            case LOSS -> once(() -> canSpare(victim), () -> lose(victim));
             case WIPE -> wipe(victim, draws.nextInt(2) * scheduled.durationNanos());
             case WIPE_AND_ABANDON ->
                 once(() -> !wipeableVoters().isEmpty(), () -> wipeAndAbandon(scheduled.durationNanos()));
@@ -89,7 +89,7 @@ final class PolicyFaults {
 
     /** Sometimes injects a fault within the next few milliseconds, usually into this leader. */
     private void aimAt(ManagedServer leader, PolicyCounter moment) {
-        if (draws.chance(0.4)) {
+        if (draws.chance(0.5)) {
             nemesis.later(draws.logUniform(10_000, 60 * MILLISECOND), () -> {
                 cluster.count(moment);
                 Fault fault = AIMED_FAULTS.get(draws.nextInt(draws.nextBoolean() ? 4 : AIMED_FAULTS.size()));
@@ -170,12 +170,10 @@ final class PolicyFaults {
     }
 
     private void lose(ManagedServer victim) {
-        if (canSpare(victim)) {
-            cluster.world.log(victim, () -> "is lost for good");
-            supervisor.integrity().onLost(victim.simulated);
-            crash(victim);
-            cluster.count(PolicyCounter.PERMANENT_LOSS);
-        }
+        cluster.world.log(victim, () -> "is lost for good");
+        supervisor.integrity().onLost(victim.simulated);
+        crash(victim);
+        cluster.count(PolicyCounter.PERMANENT_LOSS);
     }
 
     /** Whether the other servers keep a quorum, and include an initial member with data. */
