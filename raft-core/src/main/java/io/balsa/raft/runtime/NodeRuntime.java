@@ -25,7 +25,6 @@ import io.balsa.raft.SessionChannel;
 import io.balsa.raft.SnapshotAdmin;
 import io.balsa.raft.StateContents;
 import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.async.PollingWatch;
 import io.balsa.raft.cluster.Member;
@@ -471,9 +470,10 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
     private QueryHandler queryHandler() {
         if (!(parts.stateMachine() instanceof QueryHandler handler)) {
             RunningNode node = running;
-            boolean timed = node == null
-                    ? parts.stateMachine() instanceof TimedStateMachine
-                    : node.replica.replicated.time().isUsed();
+            if (node == null) { // the use of time is unknown until the start, and a request fails until then
+                return query -> queryHandler().query(query);
+            }
+            boolean timed = node.replica.replicated.time().isUsed();
             throw new UnsupportedOperationException(
                     NodeRequests.NO_QUERY_HANDLER + (timed ? "" : " (and is not timed)"));
         }

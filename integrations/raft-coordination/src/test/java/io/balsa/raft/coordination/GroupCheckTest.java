@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
@@ -13,6 +14,7 @@ import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.remote.http.AccessControl;
 import io.balsa.raft.remote.http.Right;
+import io.balsa.raft.runtime.request.NodeRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -102,6 +104,25 @@ class GroupCheckTest {
                 Set.of(Right.READ, Right.WRITE),
                 coordinator -> assertThatThrownBy(coordinator.put("a", "")::join)
                         .hasMessageContaining("its own cluster or group"));
+    }
+
+    @Test
+    void aCommandBeforeTheStartDoesNotEndTheCheck() {
+        try (Nodes nodes = new Nodes("shop");
+                RaftNode node = nodes.builder(1, 1)
+                        .stateMachine(new WithoutQueries(new CoordinationStateMachine(), /* usesTime= */ false))
+                        .build();
+                Coordinator coordinator = Coordinator.of(node)) {
+            assertThatThrownBy(coordinator.put("a", "")::join).hasCauseInstanceOf(NodeStoppedException.class);
+            node.start();
+
+            assertThatThrownBy(coordinator.put("a", "")::join).hasMessageContaining("its own cluster or group");
+        }
+    }
+
+    @Test
+    void theRefusalOfQueriesKeepsItsReleasedText() {
+        assertThat(NodeRequests.NO_QUERY_HANDLER).isEqualTo("the state machine does not implement QueryHandler");
     }
 
     @Test
