@@ -107,9 +107,13 @@ final class MembershipChanger {
             throw new ChangedMembership.Refused(ChangeRefusal.MEMBERSHIP_HAS_CHANGED);
         }
         Membership before = log.membership();
-        return input.repeatable()
+        Membership target = input.repeatable()
                 ? ChangedMembership.ofRepeated(before, change, log)
                 : ChangedMembership.of(before, change);
+        if (!target.equals(before) && !hasQuorum(target)) {
+            throw new ChangedMembership.Refused(ChangeRefusal.QUORUM_LOST);
+        }
+        return target;
     }
 
     /** Whether the reason usually goes away by itself, as it does after an election or an interrupted change. */
@@ -131,9 +135,6 @@ final class MembershipChanger {
         }
         Membership before = log.membership();
         Membership target = targetOf(input);
-        if (!target.equals(before) && !hasQuorum(target)) {
-            throw new ChangedMembership.Refused(ChangeRefusal.QUORUM_LOST);
-        }
         List<NodeId> awaited = awaitedVoters(input, before, target);
         requireCapacity(change, awaited);
         supersede(change);

@@ -189,6 +189,18 @@ class WipedVoterTest {
     }
 
     @Test
+    @DisplayName("makes a new leader refuse at once to remove an intact voter that the quorum needs")
+    void removalDoesNotWaitForANewLeader() {
+        TestServer leader = Setup.cluster(3).withStoreIds().log(1, 1).newlyElected(1);
+        leader.sync();
+        replyWithStore(leader, 3, NEW_STORE);
+
+        change(leader, MembershipChange.begin().remove(NodeId.of(2)));
+
+        assertThat(refusal(leader)).contains(ChangeRefusal.NOT_READY);
+    }
+
+    @Test
     @DisplayName("blocks the removal of an intact voter that the quorum needs")
     void intactVotersAreNotRemoved() {
         TestServer leader = leader();
