@@ -73,9 +73,11 @@ class BalsaMainTest {
                 .startsWith("done; the members are")
                 .contains("  4  " + CounterCluster.peer(4) + "  voter");
         await().untilAsserted(() -> assertThat(admin(4, "doctor").out()).startsWith("HEALTHY: all 3"));
-        assertThat(admin(4, "upgrade", "--application", 3).err()).contains("LEVEL_NOT_SUPPORTED");
+        assertThat(admin(4, "upgrade", "--application", 3).err())
+                .contains("LEVEL_NOT_SUPPORTED", "node 4 supports", "application levels 1 to 2");
         assertThat(admin(4, "upgrade", "--application", 2).out()).contains("application level 2");
         assertThat(admin(follower, "transfer", 4).out()).startsWith("server 4 leads");
+        assertThat(admin(4, "snapshot").out()).contains(", on " + cluster.url(4));
     }
 
     @Tag("long")

@@ -450,7 +450,7 @@ public final class AdminCommands {
             JsonNode answer = client().snapshot(server);
             print(
                     answer,
-                    describe(answer.path("index").asLong(), answer.path("bytes").asLong()));
+                    describe(answer.path("index").asLong(), answer.path("bytes").asLong()) + ", on " + server);
             return ExitCode.OK;
         }
     }

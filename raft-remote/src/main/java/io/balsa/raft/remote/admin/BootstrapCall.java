@@ -3,6 +3,7 @@ package io.balsa.raft.remote.admin;
 import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.remote.admin.json.ClusterIdentity;
+import io.balsa.raft.remote.admin.json.Refusals;
 import io.balsa.raft.remote.admin.json.Reply;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.remote.http.Request;
@@ -37,11 +38,6 @@ record BootstrapCall(RaftNode node, Request request) {
     }
 
     private static Response failed(@Nullable Throwable cause) {
-        if (cause instanceof ChangeRefusedException refused) {
-            // The node's own message names the members at fault, or the history id that --despite needs.
-            return Reply.json(
-                    409, Map.of("reason", refused.reason().name(), "error", String.valueOf(refused.getMessage())));
-        }
-        return Outcomes.failed(cause);
+        return cause instanceof ChangeRefusedException refused ? Refusals.reply(refused) : Outcomes.failed(cause);
     }
 }

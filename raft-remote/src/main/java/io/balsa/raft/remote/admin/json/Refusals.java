@@ -16,10 +16,19 @@ public final class Refusals {
     public static Response reply(ChangeRefusedException refused) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("reason", refused.reason().name());
-        Throwable cause = refused.getCause();
-        String more = cause == null || cause.getMessage() == null ? "" : ": " + cause.getMessage();
-        json.put("error", sentence(refused.reason()) + more);
+        json.put("error", explain(refused));
         return Reply.json(409, json);
+    }
+
+    /** Prefers the node's own message, which can name the members at fault, unless that only repeats the reason. */
+    private static String explain(ChangeRefusedException refused) {
+        String general = sentence(refused.reason());
+        Throwable cause = refused.getCause();
+        if (cause != null) {
+            return cause.getMessage() == null ? general : general + ": " + cause.getMessage();
+        }
+        String own = refused.getMessage();
+        return own == null || own.equals(new ChangeRefusedException(refused.reason()).getMessage()) ? general : own;
     }
 
     /** 409 for a request that needs a membership policy, on a node without one. */
