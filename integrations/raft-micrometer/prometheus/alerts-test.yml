@@ -25,6 +25,20 @@ tests:
         exp_samples:
           - {labels: '{alertname="RaftNoLeader", instance="a"}', value: 1}
 
+  - name: a lasting problem without a rule of its own is reported
+    interval: 30s
+    input_series:
+      - {series: 'raft_problem{job="ledger", instance="a", kind="contradicted"}', values: 1+0x30}
+      - {series: 'raft_problem{job="ledger", instance="b", kind="disk_full"}', values: 1+0x30}
+      - {series: 'raft_problem{job="ledger", instance="c", kind="behind"}', values: 1+0x5 0+0x24}
+      - {series: 'raft_problem{job="ledger", instance="c", kind="command_skipped"}', values: 1+0x30}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RaftProblem", instance="a"}', value: 1}
+          - {labels: '{alertname="RaftProblem", instance="b"}', value: 1}
+
   - name: an election raises nothing
     interval: 30s
     input_series:

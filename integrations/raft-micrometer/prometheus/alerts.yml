@@ -96,6 +96,12 @@ groups:
         for: 5m
         annotations:
           summary: The node keeps refusing requests.
+      # Leaves out the problems that another rule covers, and those that an operator or the membership policy intends.
+      - alert: RaftProblem
+        expr: raft_problem{kind!~"awaits_bootstrap|bootstrap_incomplete|cannot_vote|task_failing|heap_low|store_corrupt|diverged|replicas_differ|versions_differ|overloaded|no_leader|disk_stalled|command_skipped|policy_paused|policy_pending"} == 1
+        for: 5m
+        annotations:
+          summary: "The node reports {{ $labels.kind }}; run balsa doctor."
       - alert: RaftHostDown
         expr: up == 0 and on (job) last_over_time(raft_host_groups[1d])
         for: 1m
