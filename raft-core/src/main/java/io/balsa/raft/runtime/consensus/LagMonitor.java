@@ -40,6 +40,7 @@ public final class LagMonitor implements Duty {
     private long electedNanos;
     private boolean awaitedFirstCommit;
     private volatile boolean cannotCommit;
+    private volatile boolean readsFail;
 
     /** @param thresholdNanos the lag that health reports */
     public LagMonitor(
@@ -101,8 +102,13 @@ public final class LagMonitor implements Duty {
         awaitedFirstCommit = awaitsFirstCommit;
         cannotCommit = awaitsFirstCommit && cycle.nowNanos() - electedNanos >= thresholdNanos;
 
+        // Health reports a missing leader or a full disk separately, and a retry would fail again at once.
+        catchUp.onCycle(core.currentTerm(), requests.answeredRead() < requests.lastRead(), cycle.nowNanos());
+        readsFail = catchUp.readsTimeOut()
+                || (catchUp.readWaitNanos() >= thresholdNanos && core.leader().isPresent() && !core.isDiskFull());
+
         // A node that is not ready gets no reads, so it must find out by itself when they work again.
-        if (catchUp.readsTimeOut() && !requests.isReading(lastRead)) {
+        if (readsFail && !requests.isReading(lastRead)) {
             lastRead = requests.read(List.of());
             cycle.step(new Input.ReadRequested(lastRead));
             cycle.dispatch();
@@ -142,7 +148,7 @@ public final class LagMonitor implements Duty {
         if (unanswered.nanosSincePassed(requests.answeredRead(), clock.nanoTime()) >= thresholdNanos) {
             return Optional.of("this server's reads wait too long for a quorum; check the leader's links");
         }
-        return catchUp.readsTimeOut()
+        return readsFail
                 ? Optional.of("the leader does not confirm this server's reads; check the link to the leader")
                 : Optional.empty();
     }
