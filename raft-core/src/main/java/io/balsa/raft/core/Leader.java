@@ -426,6 +426,7 @@ final class Leader extends Role {
                 && !transfer.isInProgress()
                 && changer.isIdle()
                 && stores.isIdle()
+                && followers.stream().noneMatch(stores::isRecovering)
                 && replicator.followers().stream().noneMatch(Progress::isLeaving)
                 && followers.stream().allMatch(id -> replicator.matchIndex(id) == log.lastIndex())
                 && Quorum.highestReached(

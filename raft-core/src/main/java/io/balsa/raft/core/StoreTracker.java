@@ -81,6 +81,13 @@ final class StoreTracker {
                         .allMatch(id -> log.membership().storeOf(id) != 0);
     }
 
+    /** Whether this member has lost its store, and a later heartbeat has yet to demote or promote it. */
+    boolean isRecovering(NodeId id) {
+        Progress follower = leader.follower(id);
+        return (follower != null && follower.hasLostStore())
+                || (log.membership().isLearner(id) && log.membership().storeOf(id) != 0);
+    }
+
     private boolean hasWaitedForStoreIds() {
         return core.nowNanos() - electedNanos >= 2 * core.settings().electionTimeoutNanos();
     }

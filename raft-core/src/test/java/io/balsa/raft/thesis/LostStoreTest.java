@@ -184,6 +184,25 @@ class LostStoreTest {
         assertThat(leader.core().membership().storeOf(THREE)).isEqualTo(NEW_STORE);
     }
 
+    @Test
+    @DisplayName("keeps an idle group awake until it is promoted, unless its host is down")
+    void isPromotedBeforeTheGroupQuiesces() {
+        TestServer leader = successor();
+        syncAndAcknowledge(leader, 2);
+        acknowledgeFromThree(leader, leader.core().lastIndex(), NEW_STORE);
+
+        assertThat(learners(leader)).containsExactly(3L);
+        assertThat(leader.core().canQuiesce(Set.of(id(2), THREE))).isFalse();
+        assertThat(leader.core().canQuiesce(Set.of(id(2)))).isTrue();
+
+        nextRound(leader);
+        syncAndAcknowledge(leader, 2);
+        acknowledgeFromThree(leader, leader.core().lastIndex(), NEW_STORE);
+
+        assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
+        assertThat(leader.core().canQuiesce(Set.of(id(2), THREE))).isTrue();
+    }
+
     private static void catchUp(TestServer leader, long follower) {
         for (int i = 0; i < 5; i++) {
             replyToHeartbeat(leader, 2, nextRound(leader), storeOf(2));
@@ -209,6 +228,7 @@ class LostStoreTest {
 
         assertThat(voters(leader)).containsExactly(1L, 2L);
         assertThat(learners(leader)).containsExactly(3L, 4L);
+        assertThat(leader.core().canQuiesce(Set.of(id(2), id(4)))).isTrue();
     }
 
     @Test
