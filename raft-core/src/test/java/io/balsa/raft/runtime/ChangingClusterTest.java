@@ -101,7 +101,12 @@ class ChangingClusterTest {
     @Test
     @DisplayName("has a new leader in the next term if the leader transfers leadership on close")
     void transferOnClose() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(3).config(CONFIG).startAll()) {
+        // A pause of an election timeout would add a term of its own.
+        RaftConfig config = RaftConfig.builder()
+                .electionTimeout(Duration.ofSeconds(2))
+                .transferOnClose(true)
+                .build();
+        try (LocalCluster cluster = new LocalCluster(3).config(config).startAll()) {
             int first = cluster.awaitServingLeader();
             long term = cluster.node(first).status().term();
 

@@ -154,8 +154,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     int awaitLeader() {
-        await().atMost(PATIENCE).until(() -> leader().isPresent());
-        return leader().orElseThrow();
+        return await().atMost(PATIENCE).until(this::leader, Optional::isPresent).orElseThrow();
     }
 
     /** Waits for a leader that a quorum confirms. On a busy machine, the first leader may be deposed before it serves. */
