@@ -15,10 +15,14 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.event.ElectionEvent;
+import io.balsa.raft.event.EventLevel;
+import io.balsa.raft.event.RaftEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.DisplayName;
@@ -109,12 +113,23 @@ class ChangingClusterTest {
         try (LocalCluster cluster = new LocalCluster(3).config(config).startAll()) {
             int first = cluster.awaitServingLeader();
             long term = cluster.node(first).status().term();
+            List<RaftEvent> events = new CopyOnWriteArrayList<>();
+            for (int id = 1; id <= 3; id++) {
+                cluster.node(id).events().subscribe(EventLevel.INFO, 100, events::add);
+            }
 
             cluster.stop(first);
 
             int second = cluster.awaitLeader();
             assertThat(second).isNotEqualTo(first);
             assertThat(cluster.node(second).status().term()).isEqualTo(term + 1);
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(events)
+                            .filteredOn(ElectionEvent.Started.class::isInstance)
+                            .map(ElectionEvent.Started.class::cast)
+                            .filteredOn(election -> election.term() > term)
+                            .map(ElectionEvent.Started::reason)
+                            .containsExactly("leadership transfer"));
         }
     }
 
