@@ -426,7 +426,7 @@ final class Leader extends Role {
                 && !transfer.isInProgress()
                 && changer.isIdle()
                 && stores.isIdle()
-                && followers.stream().noneMatch(stores::isRecovering)
+                && followers.stream().noneMatch(stores::awaitsPromotion)
                 && replicator.followers().stream().noneMatch(Progress::isLeaving)
                 && followers.stream().allMatch(id -> replicator.matchIndex(id) == log.lastIndex())
                 && Quorum.highestReached(

@@ -81,11 +81,9 @@ final class StoreTracker {
                         .allMatch(id -> log.membership().storeOf(id) != 0);
     }
 
-    /** Whether this member has lost its store, and a later heartbeat has yet to demote or promote it. */
-    boolean isRecovering(NodeId id) {
-        Progress follower = leader.follower(id);
-        return (follower != null && follower.hasLostStore())
-                || (log.membership().isLearner(id) && log.membership().storeOf(id) != 0);
+    /** Whether this member was demoted after losing its store, and a later heartbeat has yet to promote it. */
+    boolean awaitsPromotion(NodeId id) {
+        return log.membership().isLearner(id) && log.membership().storeOf(id) != 0;
     }
 
     private boolean hasWaitedForStoreIds() {

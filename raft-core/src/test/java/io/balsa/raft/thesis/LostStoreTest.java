@@ -157,6 +157,20 @@ class LostStoreTest {
         assertThat(countsForCommit(leader, NEW_STORE)).isFalse();
     }
 
+    @Test
+    @DisplayName("keeps an idle group awake if it catches up before it is demoted")
+    void isDemotedBeforeTheGroupQuiesces() {
+        TestServer leader = Setup.cluster(3).withStoreIds().log(1, 1).leader(1);
+        syncAndAcknowledge(leader, 2);
+
+        replyFromThree(leader, 1, NEW_STORE);
+        acknowledgeFromThree(leader, leader.core().lastIndex(), NEW_STORE);
+
+        assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
+        assertThat(leader.core().canQuiesce(Set.of(id(2), THREE))).isFalse();
+        assertThat(leader.core().canQuiesce(Set.of(id(2)))).isTrue();
+    }
+
     // --- promotion ---
 
     /** A new leader. Its predecessor demoted server 3 to a learner, and recorded that server's new store id. */
