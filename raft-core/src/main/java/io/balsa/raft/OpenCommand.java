@@ -8,25 +8,36 @@ import io.balsa.raft.async.OwnedFuture;
  * @param sequence its sequence number
  * @param command its bytes, which are never modified
  * @param answer the caller's future
- * @param isUnderWay true while it is being proposed; false once the retries have ended
  * @param mayBeApplied whether it was proposed before and may be in a log
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-record OpenCommand(
-        long sequence, byte[] command, OwnedFuture<Applied> answer, boolean isUnderWay, boolean mayBeApplied) {
+record OpenCommand(long sequence, byte[] command, OwnedFuture<Applied> answer, Phase phase, boolean mayBeApplied) {
+
+    enum Phase {
+        /** It waits for earlier commands before it is sent. */
+        QUEUED,
+        /** It is being proposed. */
+        IN_FLIGHT,
+        /** Its retries have ended, so only the caller can resolve or abandon it. */
+        LEFT_BEHIND
+    }
 
     /** A command that is proposed for the first time. */
-    static OpenCommand first(long sequence, byte[] command) {
-        return new OpenCommand(sequence, command, new OwnedFuture<>(), true, false);
+    static OpenCommand first(long sequence, byte[] command, Phase phase) {
+        return new OpenCommand(sequence, command, new OwnedFuture<>(), phase, false);
     }
 
     /** A command that may have been proposed before, and is not in flight. */
     static OpenCommand leftBehind(long sequence, byte[] command) {
-        return new OpenCommand(sequence, command, new OwnedFuture<>(), false, true);
+        return new OpenCommand(sequence, command, new OwnedFuture<>(), Phase.LEFT_BEHIND, true);
     }
 
-    /** This command, in flight again, with a future for the new caller. */
-    OpenCommand again() {
-        return new OpenCommand(sequence, command, new OwnedFuture<>(), true, mayBeApplied);
+    /** This command with a future for a new caller. */
+    OpenCommand again(Phase next) {
+        return new OpenCommand(sequence, command, new OwnedFuture<>(), next, mayBeApplied);
+    }
+
+    OpenCommand inFlight() {
+        return new OpenCommand(sequence, command, answer, Phase.IN_FLIGHT, mayBeApplied);
     }
 }

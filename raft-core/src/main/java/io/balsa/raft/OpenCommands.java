@@ -1,20 +1,38 @@
 package io.balsa.raft;
 
+import io.balsa.raft.OpenCommand.Phase;
+import io.balsa.raft.async.OwnedFuture;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * The commands of a session whose outcome its client does not know, and the numbers of those to come. Safe for use by many
  * threads; calls nothing that is not ours, so that no lock is held meanwhile.
+ *
+ * <p>The cluster accepts a <i>window</i> of {@link RaftSession#MAX_UNACKNOWLEDGED} numbers, counted from the oldest open command. A
+ * command beyond it is queued with its number. One thread at a time drains the queue, so that the commands leave in order, and so that
+ * a command that completes at once does not send the next one recursively (ADR 151).
  */
 final class OpenCommands {
 
+    /** About a node's default {@link RaftConfig#maxPendingBytes}; a session cannot see the settings behind its channel. */
+    static final long MAX_QUEUED_BYTES = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+    /** The heap that a queued command needs for its future, its callback and its entries in the collections. */
+    static final int QUEUED_OVERHEAD_BYTES = 256;
+
     private final Map<Long, OpenCommand> open = new LinkedHashMap<>(); // inserted in sequence order
+    private final NavigableSet<Long> queued = new TreeSet<>();
+    private long queuedBytes;
     private long nextSequence;
+    private boolean isDraining;
+    private volatile boolean ended;
 
     /** Starts with the commands that an earlier incarnation of the session left open, if any. */
     OpenCommands(long nextSequence, SortedMap<Long, byte[]> leftBehind) {
@@ -32,14 +50,102 @@ final class OpenCommands {
         });
     }
 
-    /** Gives a command the next number, unless too many are open. */
+    /** Gives a command the next number, and marks it as in flight or queued. Empty if it can be neither. */
     synchronized Optional<OpenCommand> add(byte[] command) {
-        if (nextSequence - acknowledgedUpTo() > RaftSession.MAX_UNACKNOWLEDGED) {
+        boolean isQueued = !isInWindow(nextSequence) || !queued.isEmpty() || isDraining;
+        boolean isFull = !queued.isEmpty() && queuedBytes + queuedBytesOf(command) > MAX_QUEUED_BYTES;
+        if (isFull || isBlocked(nextSequence)) {
             return Optional.empty();
         }
-        OpenCommand added = OpenCommand.first(nextSequence++, command);
-        open.put(added.sequence(), added);
-        return Optional.of(added);
+        return Optional.of(put(OpenCommand.first(nextSequence++, command, isQueued ? Phase.QUEUED : Phase.IN_FLIGHT)));
+    }
+
+    private OpenCommand put(OpenCommand command) {
+        open.put(command.sequence(), command);
+        if (command.phase() == Phase.QUEUED) {
+            queued.add(command.sequence());
+            queuedBytes += queuedBytesOf(command.command());
+        }
+        return command;
+    }
+
+    private static long queuedBytesOf(byte[] command) {
+        return (long) command.length + QUEUED_OVERHEAD_BYTES;
+    }
+
+    /** Whether the cluster would accept this number now. Once true, it stays true. */
+    synchronized boolean isInWindow(long sequence) {
+        return sequence - acknowledgedUpTo() <= RaftSession.MAX_UNACKNOWLEDGED;
+    }
+
+    /** Whether only the caller can bring this number into the window, so that waiting might never end. */
+    private boolean isBlocked(long sequence) {
+        return !isInWindow(sequence) && open.values().iterator().next().phase() == Phase.LEFT_BEHIND;
+    }
+
+    /** Whether the calling thread has become the one that drains. It must then {@link #dequeue} until nothing is returned. */
+    synchronized boolean startDraining() {
+        if (isDraining || queued.isEmpty()) {
+            return false;
+        }
+        isDraining = true;
+        return true;
+    }
+
+    /** Takes the first queued command if it can be sent now, or has nothing to wait for. Otherwise ends the draining. */
+    synchronized Optional<OpenCommand> dequeue() {
+        while (!queued.isEmpty()) {
+            long first = queued.first();
+            if (!ended && !isInWindow(first) && !isBlocked(first)) {
+                break;
+            }
+            if (!withdrawIfCancelled(first)) {
+                return Optional.of(put(unqueue(first).inFlight()));
+            }
+        }
+        stopDraining();
+        return Optional.empty();
+    }
+
+    synchronized void stopDraining() {
+        isDraining = false;
+    }
+
+    /** Takes a command out of the queue if its caller has completed its future, and returns whether it did. */
+    synchronized boolean withdrawIfCancelled(long sequence) {
+        if (!queued.contains(sequence) || !get(sequence).answer().isDone()) {
+            return false;
+        }
+        OpenCommand withdrawn = unqueue(sequence);
+        if (withdrawn.mayBeApplied()) {
+            open.put(sequence, OpenCommand.leftBehind(sequence, withdrawn.command()));
+        } else {
+            open.remove(sequence);
+        }
+        return true;
+    }
+
+    private OpenCommand unqueue(long sequence) {
+        OpenCommand found = get(sequence);
+        queued.remove(sequence);
+        queuedBytes -= queuedBytesOf(found.command());
+        return found;
+    }
+
+    /** The future of the command that keeps this number out of the window, if any. */
+    synchronized Optional<OwnedFuture<Applied>> awaitedBy(long sequence) {
+        return isInWindow(sequence)
+                ? Optional.empty()
+                : Optional.of(open.values().iterator().next().answer());
+    }
+
+    /** The session was ended or has expired, so queued commands have nothing to wait for. */
+    synchronized void end() {
+        ended = true;
+    }
+
+    boolean hasEnded() {
+        return ended;
     }
 
     /** The open command with this number. */
@@ -51,18 +157,17 @@ final class OpenCommands {
         return found;
     }
 
-    /** Marks a command as in flight again, and returns it; empty if it is in flight already. */
+    /** Marks a command as in flight or queued again, and returns it; empty if it is either already. */
     synchronized Optional<OpenCommand> again(long sequence) {
+        withdrawIfCancelled(sequence); // the caller may be in a callback that runs before the session's own
         OpenCommand found = get(sequence);
-        if (found.isUnderWay()) {
-            if (found.answer().isDone()) {
-                open.put(sequence, found.again()); // the first caller has cancelled, so the retry needs a new future
-            }
-            return Optional.empty();
+        if (found.phase() == Phase.LEFT_BEHIND) {
+            return Optional.of(put(found.again(isInWindow(sequence) ? Phase.IN_FLIGHT : Phase.QUEUED)));
         }
-        OpenCommand again = found.again();
-        open.put(sequence, again);
-        return Optional.of(again);
+        if (found.phase() == Phase.IN_FLIGHT && found.answer().isDone()) {
+            put(found.again(Phase.IN_FLIGHT)); // the first caller has cancelled, so the retry needs a new future
+        }
+        return Optional.empty();
     }
 
     /** No attempt of this command is under way any more, and it may be in a log. Returns the future to fail. */
@@ -81,7 +186,7 @@ final class OpenCommands {
 
     /** Forgets a command that is not under way. */
     synchronized void abandon(long sequence) {
-        if (get(sequence).isUnderWay()) {
+        if (get(sequence).phase() != Phase.LEFT_BEHIND) {
             throw new IllegalStateException("command " + sequence + " is in flight");
         }
         open.remove(sequence);

@@ -27,6 +27,12 @@ import java.util.function.Supplier;
  *
  * <p><b>Order.</b> Concurrent commands may be applied in any order. To order two, wait for the first.
  *
+ * <p><b>Queueing.</b> The cluster accepts {@link #MAX_UNACKNOWLEDGED} commands, counted from the oldest unresolved one.
+ * Further commands get their numbers, wait in the session and are sent in order; their retry policy starts then. The queue
+ * holds 64 MiB or a sixteenth of the heap, whichever is less, counting 256 extra bytes for each command. More are refused as
+ * {@link ProposalRefusedException.Reason#OVERLOADED}. So are commands that would have to wait for one whose retries have run
+ * out: {@linkplain #resolve resolve} or {@linkplain #abandon abandon} that one.
+ *
  * <p><b>Expiry.</b> A session expires when unused for {@code expiryEntries} log entries, counting all clients;
  * {@link #keepAlive} counts as use. A cluster holds at most 4096 sessions and evicts the least recently used. Requests
  * then fail with {@link SessionExpiredException}.
@@ -40,14 +46,15 @@ import java.util.function.Supplier;
  *
  * <p><b>Cancellation.</b> A request whose future is cancelled or times out is not retried, unless an earlier attempt
  * may have been applied. The session then keeps asking for the outcome, which {@link #resolve} returns while it is
- * pending.
+ * pending. A queued command is withdrawn, and is never sent.
  *
  * <p><b>Threads.</b> Thread-safe and non-blocking, with no threads or timers of its own. Futures complete on the
- * threads that complete those of the {@link SessionChannel} and the {@link SessionRetry}.
+ * threads that complete those of the {@link SessionChannel} and the {@link SessionRetry}. Those threads, and any
+ * that calls the session, may also send or refuse queued commands.
  */
 public final class RaftSession {
 
-    /** The maximum number of commands counted from the oldest unresolved one; more are refused. */
+    /** The maximum number of commands in flight, counted from the oldest unresolved one; more are queued. */
     public static final int MAX_UNACKNOWLEDGED = SessionLimits.STANDARD.maxUnacknowledged();
 
     private static final long DEFAULT_EXPIRY_ENTRIES = 100_000_000;
@@ -57,7 +64,6 @@ public final class RaftSession {
     private final long id;
     private final OpenCommands commands;
     private final long firstFreshSequence; // from which no earlier process can have sent a number
-    private volatile boolean ended;
 
     private RaftSession(
             AtomicReference<SessionChannel> route,
@@ -151,27 +157,28 @@ public final class RaftSession {
      * @param command copied before the call returns
      * @return the result and index of the first application; or an {@link UnresolvedCommandException} if retries ran
      *     out with the outcome unknown, a {@link ResultDroppedException}, {@link SessionExpiredException} or
-     *     {@link SequenceReusedException}, or the last attempt's failure if the command was certainly not applied
+     *     {@link SequenceReusedException}, a {@link ProposalRefusedException} if it cannot be queued, or the last attempt's
+     *     failure if the command was certainly not applied
      */
     public CompletableFuture<Applied> propose(byte[] command) {
         Objects.requireNonNull(command, "command");
-        if (ended) {
+        if (commands.hasEnded()) {
             return CompletableFuture.failedFuture(new SessionExpiredException(id, Outcome.NOT_APPLIED));
         }
         Optional<OpenCommand> added = commands.add(command.clone());
-        return added.isPresent() ? begin(added.get()) : CompletableFuture.failedFuture(overloaded());
+        return added.isPresent() ? start(added.get()) : CompletableFuture.failedFuture(overloaded());
     }
 
     /**
      * Retries a command whose outcome is unknown, applying it if it was not applied yet.
      *
      * @param sequence one of {@link #unresolved}
-     * @return as for {@link #propose}; for a command in flight, its pending result
+     * @return as for {@link #propose}; for a command that is in flight or queued, its pending result
      * @throws IllegalArgumentException if the outcome of that command is known
      */
     public CompletableFuture<Applied> resolve(long sequence) {
         Optional<OpenCommand> again = commands.again(sequence);
-        return again.isPresent() ? begin(again.get()) : commands.get(sequence).answer();
+        return again.isPresent() ? start(again.get()) : commands.get(sequence).answer();
     }
 
     /**
@@ -180,13 +187,14 @@ public final class RaftSession {
      *
      * @param sequence one of {@link #unresolved}
      * @throws IllegalArgumentException if the outcome of that command is known
-     * @throws IllegalStateException if the command is in flight
+     * @throws IllegalStateException if the command is in flight or queued
      */
     public void abandon(long sequence) {
         commands.abandon(sequence);
+        drainQueue();
     }
 
-    /** The commands with an unknown outcome, by sequence number: in flight or out of retries. */
+    /** The commands with an unknown outcome, by sequence number: queued, in flight or out of retries. */
     public SortedMap<Long, byte[]> unresolved() {
         return commands.all();
     }
@@ -207,13 +215,13 @@ public final class RaftSession {
     }
 
     /**
-     * Ends the session before it expires. Requests in flight may fail with {@link SessionExpiredException}. Safe to
-     * retry.
+     * Ends the session before it expires. Requests in flight may fail with {@link SessionExpiredException}, and
+     * queued commands do. Safe to retry.
      *
      * @return completion, even if the session had already ended; or the last attempt's failure
      */
     public CompletableFuture<Void> end() {
-        ended = true;
+        onEnded();
         byte[] request = new SessionRequest.Close(id).encode();
         return ask(route, retry, request::clone, (answer, done) -> {
             if (answer instanceof SessionAnswer.Closed || isExpiry(answer)) {
@@ -228,7 +236,52 @@ public final class RaftSession {
         return new SessionRequest.KeepAlive(id, commands.acknowledgedUpTo()).encode();
     }
 
-    private CompletableFuture<Applied> begin(OpenCommand command) {
+    private void onEnded() {
+        commands.end();
+        drainQueue();
+    }
+
+    private CompletableFuture<Applied> start(OpenCommand command) {
+        if (command.phase() == OpenCommand.Phase.QUEUED) {
+            long sequence = command.sequence();
+            command.answer()
+                    .setOwner(awaited -> commands.awaitedBy(sequence)
+                            .filter(oldest -> oldest.wouldDeadlock(awaited))
+                            .isPresent());
+            var unused = command.answer().handle((applied, failure) -> commands.withdrawIfCancelled(sequence));
+            drainQueue();
+        } else {
+            send(command);
+        }
+        return command.answer();
+    }
+
+    /** Sends or fails the queued commands that need not wait any longer, unless another call is doing so. */
+    private void drainQueue() {
+        if (!commands.startDraining()) {
+            return;
+        }
+        try {
+            for (Optional<OpenCommand> next = commands.dequeue(); next.isPresent(); next = commands.dequeue()) {
+                onDequeued(next.get());
+            }
+        } catch (RuntimeException | Error e) {
+            commands.stopDraining();
+            throw e;
+        }
+    }
+
+    private void onDequeued(OpenCommand command) {
+        if (commands.hasEnded()) {
+            onRefused(command, SessionRefusal.SESSION_EXPIRED, command.mayBeApplied());
+        } else if (commands.isInWindow(command.sequence())) {
+            send(command);
+        } else {
+            onRefused(command, SessionRefusal.TOO_MANY_UNACKNOWLEDGED, command.mayBeApplied());
+        }
+    }
+
+    private void send(OpenCommand command) {
         Supplier<byte[]> request = () -> {
             ByteBuffer bytes = ByteBuffer.wrap(command.command());
             return new SessionRequest.Command(id, command.sequence(), commands.acknowledgedUpTo(), bytes).encode();
@@ -250,15 +303,13 @@ public final class RaftSession {
             }
         };
         new SessionExchange(route, retry, request, command.mayBeApplied(), asker, command.answer()).attempt();
-        return command.answer();
     }
 
     private void settle(OpenCommand command, SessionAnswer answer, boolean isRepeated) {
         if (!isRepeated && isOfAnotherClient(command, answer)) {
             fail(command, new SequenceReusedException(command.sequence(), Outcome.UNKNOWN));
         } else if (answer instanceof SessionAnswer.Executed executed) {
-            commands.settle(command.sequence())
-                    .complete(new Applied(executed.index(), executed.term(), executed.result()));
+            release(command).complete(new Applied(executed.index(), executed.term(), executed.result()));
         } else if (answer instanceof SessionAnswer.ResultDropped dropped) {
             fail(command, new ResultDroppedException(dropped.index(), dropped.term()));
         } else if (answer instanceof SessionAnswer.Refused refused) {
@@ -283,7 +334,7 @@ public final class RaftSession {
         Outcome outcome = isRepeated ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
         switch (reason) {
             case SESSION_EXPIRED -> {
-                ended = true;
+                commands.end();
                 fail(command, new SessionExpiredException(id, outcome));
             }
             case ALREADY_ACKNOWLEDGED -> fail(command, new SequenceReusedException(command.sequence(), outcome));
@@ -298,20 +349,29 @@ public final class RaftSession {
         if (mayBeApplied) {
             commands.giveUp(command.sequence())
                     .completeExceptionally(new UnresolvedCommandException(command.sequence(), failure));
+            drainQueue(); // after the callbacks, because one that resolves the command saves the queue from being
+            // refused
         } else {
             fail(command, failure);
         }
     }
 
     private void fail(OpenCommand command, Throwable failure) {
-        commands.settle(command.sequence()).completeExceptionally(failure);
+        release(command).completeExceptionally(failure);
+    }
+
+    /** Frees a command's number and returns its future. The queue moves first, because a callback may wait for a queued command. */
+    private CompletableFuture<Applied> release(OpenCommand command) {
+        CompletableFuture<Applied> answer = commands.settle(command.sequence());
+        drainQueue();
+        return answer;
     }
 
     private RuntimeException failureOf(SessionAnswer answer) {
         if (!isExpiry(answer)) {
             return unexpected(answer);
         }
-        ended = true;
+        onEnded();
         return new SessionExpiredException(id, Outcome.NOT_APPLIED);
     }
 

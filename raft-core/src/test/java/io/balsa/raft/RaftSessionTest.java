@@ -364,17 +364,17 @@ class RaftSessionTest {
         }
 
         @Test
-        @DisplayName("too many commands are unacknowledged, until the oldest completes")
+        @DisplayName("too many commands follow an unresolved one, until that is resolved")
         void overloaded() {
-            Runnable oldest = cluster.hold();
-            var unused = session.propose(bytes("first"));
+            cluster.lose(unknown()).lose(unknown()).lose(unknown());
+            assertFails(session.propose(bytes("first")), UnresolvedCommandException.class);
             for (int i = 1; i < RaftSession.MAX_UNACKNOWLEDGED; i++) {
                 session.propose(bytes("x")).join();
             }
 
             assertFails(session.propose(bytes("y")), ProposalRefusedException.class)
                     .satisfies(e -> assertThat(e.reason()).isEqualTo(ProposalRefusedException.Reason.OVERLOADED));
-            oldest.run();
+            session.resolve(1).join();
             assertThat(session.propose(bytes("z")).join().result()).isEqualTo(bytes("z"));
         }
 

@@ -1,0 +1,299 @@
+package io.balsa.raft;
+
+import static io.balsa.raft.RaftSession.MAX_UNACKNOWLEDGED;
+import static io.balsa.raft.SessionCluster.notLeader;
+import static io.balsa.raft.SessionCluster.unknown;
+import static io.balsa.raft.runtime.SteppedNode.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.balsa.raft.async.OwnedFuture;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@DisplayName("Beyond its window, a session")
+@Timeout(60)
+class SessionQueueTest {
+
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared
+    private record Request(byte[] bytes, CompletableFuture<byte[]> reply) {}
+
+    private final SessionCluster cluster = new SessionCluster();
+    private final Deque<Request> inFlight = new ArrayDeque<>();
+    private final RaftSession session = open(SessionRetry.never());
+
+    @Test
+    void appliesABurstOnceAndInOrder() {
+        List<CompletableFuture<Applied>> burst = propose(session, 3000);
+        assertThat(inFlight).hasSize(MAX_UNACKNOWLEDGED);
+
+        replyToAll();
+
+        assertThat(burst).allSatisfy(answer -> assertThat(answer).isCompleted());
+        assertThat(cluster.ran).isEqualTo(names(3000));
+        assertThat(session.unresolved()).isEmpty();
+    }
+
+    @Test
+    void sendsALongQueueWithoutRecursionIfRepliesComeAtOnce() {
+        List<CompletableFuture<Applied>> burst = propose(session, 20_000);
+        session.moveTo(cluster::propose);
+
+        replyToAll();
+
+        assertThat(burst).allMatch(answer -> answer.isDone() && !answer.isCompletedExceptionally());
+        assertThat(cluster.ran).hasSize(20_000).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void letsNoCommandOfACallbackOvertakeTheQueue() {
+        propose(session, MAX_UNACKNOWLEDGED);
+        var unused = session.propose(bytes("a")).thenCompose(applied -> session.propose(bytes("c")));
+        var unusedToo = session.propose(bytes("b"));
+        session.moveTo(cluster::propose);
+
+        while (!inFlight.isEmpty()) {
+            reply(inFlight.removeLast());
+        }
+
+        assertThat(cluster.ran).endsWith("a", "b", "c");
+    }
+
+    @Test
+    void refusesWhatExceedsItsBoundInBytesUntilSpaceIsFreed() {
+        propose(session, MAX_UNACKNOWLEDGED);
+        byte[] quarter = new byte[(int) OpenCommands.MAX_QUEUED_BYTES / 4 - OpenCommands.QUEUED_OVERHEAD_BYTES];
+        List<CompletableFuture<Applied>> queued =
+                IntStream.range(0, 4).mapToObj(i -> session.propose(quarter)).toList();
+
+        assertOverloaded(session.propose(new byte[0]));
+        queued.get(1).cancel(false);
+
+        assertThat(session.propose(quarter)).isNotDone();
+        assertThat(queued.get(3)).isNotDone();
+    }
+
+    @Test
+    void neverSendsACommandThatWasCancelledOrHasTimedOut() {
+        propose(session, MAX_UNACKNOWLEDGED);
+        session.propose(bytes("cancelled")).cancel(false);
+        session.propose(bytes("timed out")).completeExceptionally(new TimeoutException());
+        CompletableFuture<Applied> last = session.propose(bytes("last"));
+
+        replyToAll();
+
+        assertThat(last).isCompleted();
+        assertThat(cluster.ran).hasSize(MAX_UNACKNOWLEDGED + 1).endsWith("last");
+        assertThat(session.unresolved()).isEmpty();
+    }
+
+    @Test
+    void failsItsQueueWhenItIsEnded() {
+        CompletableFuture<Applied> queued = queueOne(session);
+
+        var unused = session.end();
+
+        assertExpired(queued);
+        assertThat(session.unresolved()).hasSize(MAX_UNACKNOWLEDGED);
+    }
+
+    @Test
+    void failsItsQueueWhenItLearnsThatItHasExpired() {
+        CompletableFuture<Applied> queued = queueOne(session);
+        cluster.skip(10_000_000);
+
+        reply(inFlight.removeLast());
+
+        assertExpired(queued);
+    }
+
+    @Test
+    void failsItsQueueWhenAKeepAliveFindsItExpired() {
+        CompletableFuture<Applied> queued = queueOne(session);
+        cluster.skip(10_000_000);
+
+        var unused = session.keepAlive();
+        reply(inFlight.removeLast());
+
+        assertExpired(queued);
+    }
+
+    @Test
+    void givesAQueuedCommandAllItsAttempts() {
+        RaftSession retrying = open(SessionRetry.times(3));
+        CompletableFuture<Applied> queued = queueOne(retrying);
+        retrying.moveTo(cluster::propose);
+        cluster.lose(notLeader()).loseTheAnswer(unknown());
+
+        replyToAll();
+
+        assertThat(queued).isCompleted();
+        assertThat(cluster.ran).containsOnlyOnce("queued");
+    }
+
+    @Test
+    void refusesToWaitForACommandThatIsOutOfRetries() {
+        CompletableFuture<Applied> queued = queueOne(session);
+
+        inFlight.removeFirst().reply().completeExceptionally(unknown());
+
+        assertOverloaded(queued);
+        assertOverloaded(session.propose(bytes("later")));
+    }
+
+    @Test
+    void keepsItsQueueIfACallbackResolvesThatCommand() {
+        var unused = session.propose(bytes("oldest")).exceptionallyCompose(failure -> session.resolve(1));
+        CompletableFuture<Applied> queued = queueOne(session);
+
+        inFlight.removeFirst().reply().completeExceptionally(unknown());
+        replyToAll();
+
+        assertThat(queued).isCompleted();
+        assertThat(cluster.ran).containsOnlyOnce("oldest");
+    }
+
+    @Test
+    void isResumedWithItsQueuedCommands() {
+        propose(session, 3000);
+        cluster.apply(inFlight.getFirst().bytes());
+        inFlight.clear();
+        RaftSession resumed = RaftSession.resume(
+                this::hold, session.id(), session.nextSequence(), session.unresolved(), SessionRetry.never());
+
+        List<CompletableFuture<Applied>> answers =
+                resumed.unresolved().keySet().stream().map(resumed::resolve).toList();
+        replyToAll();
+
+        assertThat(answers).allSatisfy(answer -> assertThat(answer).isCompleted());
+        assertThat(cluster.ran).isEqualTo(names(3000));
+    }
+
+    @Test
+    void keepsAResumedCommandUnresolvedIfItIsCancelledInTheQueue() {
+        propose(session, MAX_UNACKNOWLEDGED + 1);
+        RaftSession resumed = RaftSession.resume(
+                this::hold, session.id(), session.nextSequence(), session.unresolved(), SessionRetry.never());
+        var unused = resumed.resolve(1);
+
+        resumed.resolve(MAX_UNACKNOWLEDGED + 1).cancel(false);
+
+        assertThat(resumed.unresolved()).containsKey(MAX_UNACKNOWLEDGED + 1L);
+        assertThat(resumed.resolve(MAX_UNACKNOWLEDGED + 1)).isNotDone();
+    }
+
+    @Test
+    void refusesAWaitOnTheThreadThatMustMoveTheQueue() {
+        session.moveTo(request -> {
+            OwnedFuture<byte[]> reply = new OwnedFuture<>();
+            reply.setOwner(awaited -> true);
+            return reply;
+        });
+
+        CompletableFuture<Applied> queued = queueOne(session);
+
+        assertThatIllegalStateException().isThrownBy(queued::get).withMessageContaining("would never end");
+    }
+
+    @Test
+    void keepsTheOrderOfEachOfManyThreads() throws Exception {
+        ExecutorService applier = Executors.newSingleThreadExecutor();
+        ExecutorService callers = Executors.newCachedThreadPool();
+        try {
+            session.moveTo(request -> CompletableFuture.supplyAsync(() -> cluster.apply(request), applier));
+            List<CompletableFuture<Void>> threads = new ArrayList<>();
+            for (String name : List.of("a", "b", "c", "d")) {
+                threads.add(
+                        CompletableFuture.runAsync(() -> proposeAll(name, 3000).join(), callers));
+            }
+
+            for (CompletableFuture<Void> thread : threads) {
+                thread.get(30, TimeUnit.SECONDS);
+            }
+
+            for (String name : List.of("a", "b", "c", "d")) {
+                assertThat(cluster.ran.stream()
+                                .filter(command -> command.startsWith(name))
+                                .map(command -> command.substring(1)))
+                        .isEqualTo(names(3000));
+            }
+        } finally {
+            applier.shutdownNow();
+            callers.shutdownNow();
+        }
+    }
+
+    private CompletableFuture<Void> proposeAll(String prefix, int count) {
+        return CompletableFuture.allOf(names(count).stream()
+                .map(name -> session.propose(bytes(prefix + name)))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** A session whose requests wait in {@link #inFlight}. */
+    private RaftSession open(SessionRetry retry) {
+        RaftSession opened =
+                RaftSession.open(cluster::propose, 1_000_000, retry).join();
+        opened.moveTo(this::hold);
+        return opened;
+    }
+
+    private CompletableFuture<byte[]> hold(byte[] request) {
+        inFlight.add(new Request(request, new CompletableFuture<>()));
+        return inFlight.getLast().reply();
+    }
+
+    private static List<String> names(int count) {
+        return IntStream.range(0, count).mapToObj(Integer::toString).toList();
+    }
+
+    private static List<CompletableFuture<Applied>> propose(RaftSession session, int count) {
+        return names(count).stream().map(name -> session.propose(bytes(name))).toList();
+    }
+
+    private static CompletableFuture<Applied> queueOne(RaftSession session) {
+        propose(session, MAX_UNACKNOWLEDGED);
+        return session.propose(bytes("queued"));
+    }
+
+    private void reply(Request request) {
+        request.reply().complete(cluster.apply(request.bytes()));
+    }
+
+    private void replyToAll() {
+        while (!inFlight.isEmpty()) {
+            reply(inFlight.removeFirst());
+        }
+    }
+
+    private static void assertOverloaded(CompletableFuture<Applied> answer) {
+        assertThat(answer)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOfSatisfying(
+                        ProposalRefusedException.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(ProposalRefusedException.Reason.OVERLOADED));
+    }
+
+    private static void assertExpired(CompletableFuture<Applied> answer) {
+        assertThat(answer)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOfSatisfying(
+                        SessionExpiredException.class,
+                        expired -> assertThat(expired.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+    }
+}
