@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * merely knows the cluster name and this node's id. Other machines are therefore rejected unless
  * {@link Builder#plainHttp} is set.
  *
- * <p><b>Mounting.</b> With {@link Builder#mounted}, the transport opens no port, and {@link #handler} serves peers on
+ * <p><b>Mounting.</b> With {@link Builder#mounted()}, the transport opens no port, and {@link #handler} serves peers on
  * the application's HTTP server:
  *
  * <pre>{@code
@@ -90,7 +91,7 @@ public final class HttpTransport implements Transport {
         this.tlsSettings = tlsSettings;
     }
 
-    /** A new builder. Call {@link Builder#listen} or {@link Builder#mounted}; all other settings have defaults. */
+    /** A new builder. Call {@link Builder#listen} or {@link Builder#mounted()}; all other settings have defaults. */
     public static Builder builder() {
         return new Builder();
     }
@@ -156,12 +157,14 @@ public final class HttpTransport implements Transport {
     }
 
     /**
-     * The handler of a {@linkplain Builder#mounted mounted} transport; register it at {@link #PATH}. It rejects all
+     * The handler of a {@linkplain Builder#mounted() mounted} transport; register it at {@link #PATH}. It rejects all
      * requests before the node starts and after it closes.
      *
-     * <p>The application configures the server. Its executor needs up to five threads per peer, three of which stay busy
-     * while the peer is connected. With {@link Builder#tls}, use an {@code HttpsServer} with
-     * {@link #httpsConfigurator}.
+     * <p>The application configures the server. Give its executor five threads per peer; up to three of them wait while
+     * the peer is connected. A stream that takes the last thread returns it after half a
+     * {@linkplain Builder#silenceTimeout silence timeout} and continues, so do not close an exchange when this handler
+     * returns. Heartbeats get their own stream only if the executor is {@linkplain Builder#mounted(int) known} to be that
+     * large. With {@link Builder#tls}, use an {@code HttpsServer} with {@link #httpsConfigurator}.
      */
     public HttpHandler handler() {
         return exchange -> {
@@ -356,6 +359,7 @@ public final class HttpTransport implements Transport {
         private RandomGenerator random = new SplittableRandom();
 
         private boolean mounted;
+        private OptionalInt executorThreads = OptionalInt.empty();
         private @Nullable Tls tls;
         private boolean plainAllowed;
         private Duration checkInterval = Duration.ofSeconds(10);
@@ -377,6 +381,21 @@ public final class HttpTransport implements Transport {
         public Builder mounted() {
             mounted = true;
             return this;
+        }
+
+        /**
+         * Like {@link #mounted()}, and declares how many requests the server's executor runs at once. With at least five
+         * for each peer, heartbeats get a stream of their own. Without this number, the transport knows the size only of a
+         * {@code ThreadPoolExecutor}, a {@code ForkJoinPool} and the JDK's thread-per-task executors, and takes any other
+         * executor to be small.
+         *
+         * @param executorThreads {@link Integer#MAX_VALUE} if there is no limit
+         * @throws IllegalArgumentException if {@code executorThreads} is not positive
+         */
+        public Builder mounted(int executorThreads) {
+            require(executorThreads > 0, "mounted needs at least 1 thread, not " + executorThreads);
+            this.executorThreads = OptionalInt.of(executorThreads);
+            return mounted();
         }
 
         /**
@@ -475,7 +494,7 @@ public final class HttpTransport implements Transport {
         /**
          * Builds the transport without starting it.
          *
-         * @throws IllegalStateException unless exactly one of {@link #listen} and {@link #mounted} was called
+         * @throws IllegalStateException unless exactly one of {@link #listen} and {@link #mounted()} was called
          */
         public HttpTransport build() {
             if (mounted == (listen != null)) {
@@ -483,6 +502,7 @@ public final class HttpTransport implements Transport {
             }
             HttpTransportOptions options = new HttpTransportOptions(
                     Optional.ofNullable(listen),
+                    executorThreads,
                     new HttpTransportOptions.Security(tls != null, plainAllowed, checkInterval),
                     protocols,
                     new HttpTransportOptions.Limits(Map.copyOf(maxQueueBytes), maxFrameBytes),

@@ -7,10 +7,12 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.transport.AddressBook;
 import io.balsa.raft.transport.Transport.Receiver;
+import io.balsa.raft.transport.http.inbound.ApplicationExecutor;
 import io.balsa.raft.transport.http.inbound.ConnectionCheck;
 import io.balsa.raft.transport.http.inbound.DuplicateProcesses;
 import io.balsa.raft.transport.http.inbound.HelloHandler;
 import io.balsa.raft.transport.http.inbound.InboundStreams;
+import io.balsa.raft.transport.http.inbound.MountedStreamHandler;
 import io.balsa.raft.transport.http.inbound.RaftHandler;
 import io.balsa.raft.transport.http.inbound.RefusalLog;
 import io.balsa.raft.transport.http.inbound.ServerThreads;
@@ -105,6 +107,8 @@ final class RunningTransport {
         RefusalLog refusals = new RefusalLog(self.node());
         tls.ifPresent(layer -> layer.startAs(self, refusals::onRefused));
         ConnectionCheck check = new ConnectionCheck(tls, options.security().plainAllowed());
+        ApplicationExecutor executor = new ApplicationExecutor(
+                self.node(), options.executorThreads(), () -> links.status().size());
         HelloHandler hello = new HelloHandler(
                 self,
                 options.protocols(),
@@ -114,7 +118,7 @@ final class RunningTransport {
                 streams,
                 duplicates,
                 links::onAccepted,
-                () -> links.status().size());
+                exchange -> server.isPresent() || executor.allowsControlStreams(exchange));
         StreamHandler stream = new StreamHandler(
                 refusals,
                 check,
@@ -124,7 +128,11 @@ final class RunningTransport {
                 options.limits().frameBytes(),
                 receiver,
                 links);
-        return new RaftHandler(hello, stream);
+        return new RaftHandler(
+                hello,
+                server.isPresent()
+                        ? stream
+                        : new MountedStreamHandler(self.node(), stream, serverThreads, options.lastThreadTimeout()));
     }
 
     HttpHandler handler() {

@@ -9,9 +9,8 @@ import io.balsa.raft.transport.http.wire.Hello;
 import io.balsa.raft.transport.http.wire.ProtocolRange;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 
 /**
  * Accepts or refuses hellos (handshakes) and probes, which are hellos that ask about an existing stream. Thread-safe.
@@ -27,8 +26,6 @@ public final class HelloHandler {
     /** The JDK thread that serves all requests if the server has no executor. A single stream would block it. */
     private static final String DISPATCHER_THREAD = "HTTP-Dispatcher";
 
-    private static final int THREADS_PER_PEER = 5;
-
     private final NodeIdentity self;
     private final ProtocolRange protocols;
     private final ConnectionCheck check;
@@ -36,7 +33,7 @@ public final class HelloHandler {
     private final InboundStreams streams;
     private final DuplicateProcesses duplicates;
     private final Consumer<Hello> onAccepted;
-    private final IntSupplier peers;
+    private final Predicate<HttpExchange> allowsControlStream;
     private final KnownStores stores = new KnownStores();
     private final RefusalLog refusals;
 
@@ -49,7 +46,7 @@ public final class HelloHandler {
             InboundStreams streams,
             DuplicateProcesses duplicates,
             Consumer<Hello> onAccepted,
-            IntSupplier peers) {
+            Predicate<HttpExchange> allowsControlStream) {
         this.self = self;
         this.protocols = protocols;
         this.check = check;
@@ -58,7 +55,7 @@ public final class HelloHandler {
         this.streams = streams;
         this.duplicates = duplicates;
         this.onAccepted = onAccepted;
-        this.peers = peers;
+        this.allowsControlStream = allowsControlStream;
     }
 
     void handle(HttpExchange exchange) throws IOException {
@@ -120,13 +117,6 @@ public final class HelloHandler {
                 .map(session -> new Refusal(Hello.WRONG_PEER, NO_ACTIVE_STREAM));
     }
 
-    /** Whether the application's pool is smaller than documented. A control stream could then take its last thread. */
-    private boolean lacksThreads(HttpExchange exchange) {
-        return exchange.getHttpContext().getServer().getExecutor() instanceof ThreadPoolExecutor pool
-                && (pool.getQueue().remainingCapacity() == 0 ? pool.getMaximumPoolSize() : pool.getCorePoolSize())
-                        < THREADS_PER_PEER * Math.max(1, peers.getAsInt());
-    }
-
     private void refuse(HttpExchange exchange, Refusal refusal, String client) throws IOException {
         if (refusal.reason().equals(NO_ACTIVE_STREAM)) {
             LOG.debug("{}: {} must reconnect: {}", self.node(), client, refusal.reason());
@@ -151,7 +141,8 @@ public final class HelloHandler {
         protocols
                 .highestCommon(hello.protocols())
                 .ifPresent(chosen -> headers.set(
-                        Hello.PROTOCOL, Integer.toString(lacksThreads(exchange) ? protocols.lowest() : chosen)));
+                        Hello.PROTOCOL,
+                        Integer.toString(allowsControlStream.test(exchange) ? chosen : protocols.lowest())));
         if (hello.session().isEmpty()) {
             headers.set(Hello.SESSION, Hello.hex(sessions.open(hello)));
         }

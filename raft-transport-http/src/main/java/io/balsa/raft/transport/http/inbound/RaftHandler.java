@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.net.URI;
 
 /** Routes the requests below the transport's path to the hello and stream handlers. */
-public record RaftHandler(HelloHandler hello, StreamHandler stream) implements HttpHandler {
+public record RaftHandler(HelloHandler hello, HttpHandler stream) implements HttpHandler {
 
     /** The handler of a transport that is not running. */
     public static final HttpHandler UNAVAILABLE = exchange -> {

@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The thread pool of the standalone server: one thread per request, and so per open stream. When the pool is full, the
- * server closes new connections. It uses platform threads, because virtual ones triple a stream's latency.
+ * server closes new connections. It uses platform threads, because virtual ones triple a stream's latency. A mounted
+ * transport reads its streams on this pool too.
  *
  * <p>The JDK's server has no timeout for a client that stalls in mid-request. A thread is therefore interrupted, which
  * closes its connection, unless its request finishes in time or is {@linkplain #admit admitted} as an authenticated

@@ -1,6 +1,7 @@
 package io.balsa.raft.transport.http.inbound;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import io.balsa.raft.transport.Transport.Receiver;
 import io.balsa.raft.transport.http.wire.FrameException;
 import io.balsa.raft.transport.http.wire.Hello;
@@ -11,12 +12,12 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /**
- * Reads each inbound stream on the thread that serves its request, until the stream ends. Thread-safe.
+ * Reads each inbound stream on the calling thread, until the stream ends. Thread-safe.
  *
  * <p>The handler always ends by throwing. A response would not help, because the client reads it only after sending the
  * whole body. An exception makes the server close the connection, which the client notices at once.
  */
-public final class StreamHandler {
+public final class StreamHandler implements HttpHandler {
 
     private static final String SESSION_QUERY = "session=";
 
@@ -48,7 +49,8 @@ public final class StreamHandler {
         this.listener = listener;
     }
 
-    void handle(HttpExchange exchange) throws IOException {
+    @Override
+    public void handle(HttpExchange exchange) throws IOException {
         long session = sessionOf(exchange);
         Hello hello = sessions.redeem(session).orElseThrow(() -> new IOException("stream opened without a handshake"));
         InboundStream stream = new InboundStream(

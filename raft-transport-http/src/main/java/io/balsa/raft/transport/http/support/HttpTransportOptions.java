@@ -5,16 +5,19 @@ import io.balsa.raft.transport.http.wire.ProtocolRange;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 
 /**
  * The validated settings of a transport; its builder documents them.
  *
  * @param listen the listen address, not parsed yet; empty if the application's HTTP server is used
+ * @param executorThreads the size of that server's executor, if the application has declared it
  * @param random the source of reconnect jitter; not thread-safe
  */
 public record HttpTransportOptions(
         Optional<String> listen,
+        OptionalInt executorThreads,
         Security security,
         ProtocolRange protocols,
         Limits limits,
@@ -58,6 +61,11 @@ public record HttpTransportOptions(
      */
     public Duration dialTimeout() {
         return requestTimeout().multipliedBy(3);
+    }
+
+    /** How long a stream may hold a mounted server's last thread. A stream that waits behind it must be read before its sender gives up. */
+    public Duration lastThreadTimeout() {
+        return silenceTimeout.dividedBy(2);
     }
 
     /** How long a request that is not a stream may take. */

@@ -9,6 +9,7 @@ import io.balsa.raft.transport.http.wire.ProtocolRange;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -20,6 +21,7 @@ class DialerTest {
 
     private static final HttpTransportOptions OPTIONS = new HttpTransportOptions(
             Optional.empty(),
+            OptionalInt.empty(),
             new HttpTransportOptions.Security(/* tls= */ false, /* plainAllowed= */ false, Duration.ofSeconds(10)),
             ProtocolRange.SUPPORTED,
             new HttpTransportOptions.Limits(Map.of(), 1024),
