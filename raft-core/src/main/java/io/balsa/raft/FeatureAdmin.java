@@ -21,7 +21,8 @@ public interface FeatureAdmin {
     /**
      * Raises the levels, permanently. Only the leader can, and only after every member, learners included, has replied that
      * it supports them. An application level above 1 needs library level 2. A library level from 2 is a minimum: a higher
-     * one that is active stays so. The call is safe to repeat.
+     * one that is active stays so. Commands that were proposed on this node before the call run at the old levels. The call is safe to
+     * repeat.
      *
      * @return the levels, once this node has applied them; or a {@link NotLeaderException}, a
      *     {@link ChangeRefusedException} that names the cause, a {@link ProposalRefusedException}, an

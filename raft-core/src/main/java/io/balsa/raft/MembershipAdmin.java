@@ -11,7 +11,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>A change takes effect when the leader appends it, one at a time. The future completes once it is committed and, if
  * several voters changed, joint consensus has ended. A refused change has no effect, except that a new voter that was
  * still catching up remains a learner. A valid change waits up to two election timeouts for the leader's own entries to
- * commit, so it can be requested as soon as the leader is elected.
+ * commit, so it can be requested as soon as the leader is elected. A change that removes or demotes the leader first waits until the
+ * commands that were proposed before it are appended. Other changes overtake waiting commands.
  *
  * <p>While a change waits for a new voter to catch up, other changes and leadership transfers proceed. A later change
  * that has other plans for one of its servers, such as removing or readdressing the new one, ends it with

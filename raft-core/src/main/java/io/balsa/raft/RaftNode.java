@@ -86,7 +86,7 @@ public interface RaftNode extends AutoCloseable {
      * <p>A follower rejects the command and names the leader. With {@link RaftConfig#forwardProposals} it instead
      * forwards the command to a known leader and returns that leader's result or refusal. It never retries, so the
      * command is appended at most once. If the leader is lost, or for two election timeouts plus {@code maxQueueDelay}
-     * replies neither to the command nor to those before it, the outcome is unknown.
+     * gives no sign that it works on the command, the outcome is unknown.
      *
      * <p>While the state machine is busy, commands wait in order before they are appended; see {@link RaftConfig#maxQueueDelay}. If
      * the leadership ends meanwhile, they fail with {@link NotLeaderException}.

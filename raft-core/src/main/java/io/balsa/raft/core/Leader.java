@@ -493,6 +493,11 @@ final class Leader extends Role {
         transfer.ranking().onDead(peer);
     }
 
+    boolean hasSuccessor() {
+        SuccessorRanking ranking = transfer.ranking();
+        return ranking.ranked().stream().anyMatch(id -> ranking.readiness(id).canServe());
+    }
+
     boolean pausesCommands() {
         return transfer.pausesCommands();
     }

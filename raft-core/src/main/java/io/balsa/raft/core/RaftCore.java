@@ -365,6 +365,11 @@ public final class RaftCore implements Input.Handler, ServerFacts {
         return role instanceof Leader leader && !leader.pausesCommands() && !log.isDiskBehind();
     }
 
+    /** Whether this server leads, and a responsive voter has not reported that it could not serve instead. */
+    public boolean hasSuccessor() {
+        return role instanceof Leader leader && leader.hasSuccessor();
+    }
+
     /** How long the oldest write has waited for {@link Input.Persisted}; 0 if there is none. */
     public long syncWaitNanos() {
         return disk.waitNanos(nowNanos);

@@ -76,6 +76,20 @@ public record ForwardedFailure(
         return reason == Reason.TOO_LARGE && leader.isPresent();
     }
 
+    /**
+     * The notice that the leader still works on this proposal, and holds no earlier one of its sender. It is no failure. Its id names an
+     * incarnation that the follower does not have, so older releases ignore it.
+     */
+    public static ForwardedFailure pending(long term, NodeId from, NodeId to, ForwardId id) {
+        return new ForwardedFailure(
+                term, from, to, new ForwardId(~id.incarnation(), id.number()), Reason.UNKNOWN, Optional.empty());
+    }
+
+    /** Whether this is a {@link #pending} notice for that incarnation of the follower. */
+    public boolean isPendingFor(long incarnation) {
+        return id.incarnation() == ~incarnation;
+    }
+
     @Override
     public void dispatch(NodeMessage.Handler handler) {
         handler.onForwardedFailure(this);

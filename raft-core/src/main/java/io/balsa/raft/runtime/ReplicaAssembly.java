@@ -304,8 +304,8 @@ final class ReplicaAssembly {
      * set.
      */
     private void plugInForwarding(Features features) {
-        ForwardedIntake intake =
-                new ForwardedIntake(core, quarantine, commandCheck, budgets.pending(), sender, wakeConsensus);
+        ForwardedIntake intake = new ForwardedIntake(
+                core, parts.config(), quarantine, commandCheck, budgets.pending(), sender, wakeConsensus);
         features.duties().add(intake);
         features.messageFilters().add(intake);
         if (parts.config().forwardProposals()) {
@@ -405,7 +405,8 @@ final class ReplicaAssembly {
         Optional<LevelTrials> trials = parts.stateMachine() instanceof DurableStateMachine machine
                 ? Optional.of(new LevelTrials(core, machine, apply, snapshots::runTrial, pacer, wakeConsensus))
                 : Optional.empty();
-        return new GroupStateCoordinator(core, groupLog, history, peers, apply, trials, parts.config(), seams.clock());
+        return new GroupStateCoordinator(
+                core, groupLog, history, peers, apply, pacer, trials, parts.config(), seams.clock());
     }
 
     private LagMonitor lagMonitor() {
@@ -571,7 +572,7 @@ final class ReplicaAssembly {
         MessageGate gate =
                 new MessageGate(core, features.messageFilters(), history.gate()::sharesHistory, catchUp, droppedFrames);
         Cycle cycle = new Cycle(core, dispatcher, requests, features.observers());
-        Upkeep upkeep = new Upkeep(core, cycle, requests, gate, features, monitor, watchSlots::isInUse);
+        Upkeep upkeep = new Upkeep(core, cycle, requests, gate, features, monitor, pacer, watchSlots::isInUse);
         ConsensusAgent agent = new ConsensusAgent(
                 core,
                 seams.clock(),
@@ -740,9 +741,11 @@ final class ReplicaAssembly {
                         applied, committed, () -> status.read().term(), rebuild.orElseThrow(), seams.probe()))
                 .orElse(StateHome.MEMORY);
         Watches.Factory watches = ParkedReads.at(new WatchPace(seams.clock(), budgets.watches()));
-        boolean batches = home.hasTransactions() || parts.stateMachine() instanceof BatchStateMachine;
-        ApplyPace pace =
-                new ApplyPace(seams.clock(), parts.config().electionTimeout().toNanos(), batches, placement.isShared());
+        ApplyPace pace = new ApplyPace(
+                seams.clock(),
+                parts.config().electionTimeout().toNanos(),
+                parts.stateMachine() instanceof BatchStateMachine,
+                seams.hosting().map(Hosting::applyTurns).orElse(null));
         ApplyAgent agent = new ApplyAgent(
                 applied,
                 committed,

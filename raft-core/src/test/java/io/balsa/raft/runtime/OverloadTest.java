@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.Command;
+import io.balsa.raft.Levels;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException.Reason;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
@@ -16,8 +18,10 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.cluster.ChangeRefusal;
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.ForwardedProposal;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.session.SessionRequest;
@@ -34,6 +38,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes whose state machines take virtual time. */
 class OverloadTest {
@@ -93,6 +99,117 @@ class OverloadTest {
         run(35_000, 0);
 
         assertThat(cluster.node(leader).status().term()).isGreaterThan(term);
+        assertAllSucceededInOrder();
+    }
+
+    @Test
+    void aCommandThatStallsEveryNodeLeavesTheQueueBeforeTheLog() {
+        start(SteppedNode.config());
+        propose(leader, 1000);
+        run(1000, 0);
+        long lastIndex = cluster.node(leader).status().lastIndex();
+
+        Arrays.fill(costMillis, 60_000);
+        cluster.server(leader).recorder.before = () -> {
+            cluster.server(leader).recorder.before = this::spendOneCommand;
+            IntStream.range(0, 700).forEach(i -> tick());
+            Arrays.fill(costMillis, 10);
+        };
+        run(1000, 0);
+
+        assertThat(cluster.node(leader).status().lastIndex()).isLessThan(lastIndex + 100);
+        run(12_000, 0);
+        assertAllSucceededInOrder();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theOnlyCommandOfEachRemoteClientWaitsForItsTurn(boolean forwarded) {
+        start(SteppedNode.config().forwardProposals(true));
+        run(1000, 100);
+        propose(leader, 200);
+        NodeRuntime node = cluster.server(forwarded ? follower() : leader).node;
+
+        List<CompletableFuture<byte[]>> remote = IntStream.rangeClosed(1, 300)
+                .mapToObj(session ->
+                        proposeRemote(node, new SessionRequest.Command(session, 1, 0, ByteBuffer.allocate(1)).encode()))
+                .toList();
+        run(12_000, 0);
+
+        assertThat(remote).allSatisfy(command -> assertThat(command).isCompleted());
+    }
+
+    @Test
+    void anActivationFollowsTheCommandsThatWereProposedBefore() {
+        start(SteppedNode.config());
+        propose(leader, 400);
+
+        CompletableFuture<Levels> activation =
+                cluster.node(leader).features().activate(new Levels(Levels.LATEST_LIBRARY, 1));
+        CompletableFuture<Long> succeededBefore = activation.thenApply(levels -> succeeded());
+        run(6000, 200);
+
+        assertThat(succeededBefore.getNow(0L)).isBetween(400L, 450L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLeaderLosesItsVoteAfterTheCommandsThatWereProposedBefore(boolean removed) {
+        start(SteppedNode.config());
+        propose(leader, 400);
+        run(1000, 0);
+
+        CompletableFuture<Membership> change = removed
+                ? cluster.node(leader).membership().remove(leader)
+                : cluster.node(leader).membership().demote(leader);
+        run(5000, 0);
+
+        assertThat(change).isCompleted();
+        assertAllSucceededInOrder();
+    }
+
+    @Test
+    void aCloseFailsTheRemovalThatWaits() {
+        start(SteppedNode.config());
+        propose(leader, 400);
+        run(1000, 0);
+        CompletableFuture<Membership> removal =
+                cluster.node(leader).membership().remove(leader);
+        run(100, 0);
+
+        costMillis[leader] = 0;
+        cluster.stop(leader);
+
+        assertThat(failureOf(removal)).isInstanceOf(NodeStoppedException.class);
+    }
+
+    @Test
+    void theRemovalOfAFollowerOvertakesABulkLoad() {
+        start(SteppedNode.config());
+        propose(leader, 1000);
+        run(1000, 0);
+
+        CompletableFuture<Membership> removal =
+                cluster.node(leader).membership().remove(follower());
+        run(1000, 0);
+
+        assertThat(removal).isCompleted();
+    }
+
+    @Test
+    void aForwardedCommandWaitsBehindABulkLoadUnlessItWasLost() {
+        start(SteppedNode.config().forwardProposals(true));
+        propose(leader, 600);
+        cluster.loses = message -> message instanceof ForwardedProposal;
+        CompletableFuture<Applied> lost = cluster.node(follower()).propose(bytes("lost"));
+        run(100, 0);
+        cluster.loses = message -> false;
+
+        propose(follower(), 1);
+        run(2500, 0);
+
+        assertThat(failureOf(lost)).isInstanceOf(OutcomeUnknownException.class);
+        run(5000, 0);
         assertAllSucceededInOrder();
     }
 

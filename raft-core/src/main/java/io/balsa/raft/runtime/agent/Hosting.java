@@ -81,6 +81,9 @@ public interface Hosting {
     /** One directory serves all groups of the host. */
     ClientAddresses clientAddresses();
 
+    /** The turns that the groups take on the apply threads. */
+    TurnLength applyTurns();
+
     /** Counts the entries that all groups have applied. */
     LongAdder appliedEntries();
 

@@ -285,7 +285,7 @@ public final class ApplyAgent extends AbstractAgent {
         if (stopped) {
             return 0; // abandoned: the state machine must not be used
         }
-        turn.begin(pace.onCycleStart());
+        turn.begin(pace.onCycleStart(committed.commitIndex()), pace.turnNanos());
         try {
             return cycle();
         } catch (RuntimeException e) {
@@ -385,10 +385,8 @@ public final class ApplyAgent extends AbstractAgent {
         if (!reads.hasReady() || (readSlice.yieldsTo(position.index(), commitIndex) && canApply())) {
             return 0;
         }
-        pace.beforeQueries();
-        int served = reads.serve(position.index(), replicated.group().valueFormat(), readSlice, this::onProgress);
-        pace.afterQueries(committed.commitIndex());
-        return served;
+        pace.pauseWork();
+        return reads.serve(position.index(), replicated.group().valueFormat(), readSlice, this::onProgress);
     }
 
     private void endCycle(long commitIndex) {
@@ -478,7 +476,18 @@ public final class ApplyAgent extends AbstractAgent {
     }
 
     private int applyUpTo(long commitIndex) {
-        return home.hasTransactions() ? applyTransaction(commitIndex) : applyQueued(commitIndex);
+        return home.hasTransactions() ? applyTransaction(commitIndex) : applyRuns(commitIndex);
+    }
+
+    /** A group that shares its thread uses its whole turn, because it may wait long for the next. */
+    private int applyRuns(long commitIndex) {
+        int work = applyQueued(commitIndex);
+        for (int more = work; more > 0 && pace.sharesThread() && position.index() < commitIndex && !stopped; ) {
+            turn.checkTime();
+            pace.continueWork();
+            more = applyQueued(commitIndex);
+        }
+        return work;
     }
 
     /** Adds queued runs to any loaded ones, commits them together, then completes their futures. */
@@ -547,12 +556,14 @@ public final class ApplyAgent extends AbstractAgent {
             return;
         }
         assert run.contains(slice.first()) : run + " does not follow " + position.last();
+        pace.beforeCommands();
         if (replicated.isBatch(run, slice.first())) {
             applyAll(batchFrom(slice, limit, loaded));
         } else {
             probe.onApplying(run, slice.first(), slice.last());
             advance(slice, applyEach(run, slice.first(), slice.last()));
         }
+        pace.afterCommands();
         if (!home.hasTransactions() && !stopped) {
             complete(uncommitted);
             uncommitted.clear();
@@ -645,7 +656,8 @@ public final class ApplyAgent extends AbstractAgent {
     private void complete(List<AppliedRun> runs) {
         long lastIndex = Math.max(publishedIndex, position.index());
         publishedIndex = lastIndex;
-        pace.onApplied(lastIndex, commandsIn(runs));
+        int commands = commandsIn(runs);
+        pace.onApplied(lastIndex, commands);
         for (int i = 0; i < runs.size(); i++) {
             AppliedRun applied = runs.get(i);
             probe.onAllApplied(applied.run, applied.first, applied.last);
@@ -656,6 +668,9 @@ public final class ApplyAgent extends AbstractAgent {
         }
         replicated.failures().clear();
         callbackRequests.end(lastIndex);
+        if (commands > 0) {
+            pace.afterCallbacks();
+        }
     }
 
     private static int commandsIn(List<AppliedRun> runs) {

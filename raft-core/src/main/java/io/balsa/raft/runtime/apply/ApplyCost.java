@@ -3,10 +3,10 @@ package io.balsa.raft.runtime.apply;
 /**
  * An estimate of what commands cost, from two means. The <em>quick</em> mean follows a slowdown at once, and one window of commands
  * erases a pause from it. The <em>steady</em> mean remembers the few expensive commands among many cheap ones. It leaves out its longest
- * sample, so a single pause does not count.
+ * sample, so a single pause does not count. After an idle time the estimate stands, but the next sample replaces it.
  *
- * <p>The apply thread adds the samples. Another thread may read the three results without a lock, and may get them from successive
- * samples. They are floats, because reading a float is atomic.
+ * <p>The apply thread adds the samples. Another thread may read the results without a lock, and may get them from successive
+ * samples. They have 32 bits, so that each read is atomic.
  */
 final class ApplyCost {
 
@@ -14,41 +14,92 @@ final class ApplyCost {
     private static final double STEADY_COMMANDS = 256;
     private static final double STEADY_TARGETS = 16;
 
+    /** The means of the fixed costs cover about this many calls. */
+    private static final float FIXED_CALLS = 4;
+
+    private final long targetNanos;
+    private final boolean batches;
+
     private double quickNanos;
     private double steadyNanos; // the decayed sum of the samples' times, without peakNanos
     private double peakNanos;
     private double steadyCommands;
     private double steadyCalls;
-    private int lastCommands;
+    private int lastCommands; // 0 if there is no recent sample
     private long lastNanos;
 
+    private int probeCommands;
     private float callNanos;
+    private float commitNanos;
     private float commandNanos;
     private float marginalNanos;
 
-    void add(int commands, long nanos, long nextCallNanos, long targetNanos) {
+    /** @param batches whether the state machine shares work between commands in {@code applyAll} */
+    ApplyCost(long targetNanos, boolean batches) {
+        this.targetNanos = targetNanos;
+        this.batches = batches;
+    }
+
+    /** Adds the time that a database took to commit, whatever the transaction held. */
+    void addCommit(long nanos) {
+        commitNanos += (nanos - commitNanos) / FIXED_CALLS;
+    }
+
+    /** Adds the time of commands that followed an idle time. */
+    void add(int commands, long nanos, long idleNanos) {
+        boolean afresh = lastCommands == 0 || idleNanos >= targetNanos;
+        if (batches) {
+            addCall(commands, nanos);
+        }
+
         // Large and small batches often alternate, so a sample is averaged with the previous one.
         // Its weight is its share of the window, by the old or the new cost.
-        double weight =
-                lastCommands == 0 ? 1 : Math.min(1, Math.max((double) nanos, commands * quickNanos) / targetNanos);
-        quickNanos = (1 - weight) * quickNanos + weight * (nanos + lastNanos) / (commands + lastCommands);
+        double weight = Math.min(1, Math.max((double) nanos, commands * quickNanos) / targetNanos);
+        quickNanos = afresh
+                ? withoutCall(nanos) / commands
+                : (1 - weight) * quickNanos
+                        + weight * (withoutCall(nanos) + withoutCall(lastNanos)) / (commands + lastCommands);
         lastCommands = commands;
         lastNanos = nanos;
 
-        double kept = 1 / (1 + commands / STEADY_COMMANDS + nanos / (STEADY_TARGETS * targetNanos));
+        double kept = afresh ? 0 : 1 / (1 + commands / STEADY_COMMANDS + nanos / (STEADY_TARGETS * targetNanos));
         steadyNanos = kept * steadyNanos + Math.min(kept * peakNanos, (double) nanos);
         peakNanos = Math.max(kept * peakNanos, (double) nanos);
         steadyCommands = kept * steadyCommands + commands;
         steadyCalls = kept * steadyCalls + 1;
 
-        callNanos = (float) nextCallNanos;
-        commandNanos = (float) Math.max(quickNanos, steadyNanos / steadyCommands);
-        marginalNanos = (float) (Math.max(0, steadyNanos - (steadyCalls - 1) * nextCallNanos) / steadyCommands);
+        marginalNanos = (float) (Math.max(0, steadyNanos - (steadyCalls - 1) * callNanos) / steadyCommands);
+        commandNanos = (float) Math.max(quickNanos, marginalNanos);
     }
 
-    /** The fixed cost of a batch or transaction. */
-    long callNanos() {
-        return (long) callNanos;
+    /**
+     * Estimates what {@code applyAll} would take without any command. Only two calls of different sizes show that, so a call that is long
+     * enough to narrow the window asks for a larger one.
+     */
+    private void addCall(int commands, long nanos) {
+        boolean differs =
+                lastCommands > 0 && 2 * Math.max(commands, lastCommands) >= 3 * Math.min(commands, lastCommands);
+        probeCommands = !differs && 2 * nanos >= targetNanos ? 3 * commands : 0;
+        if (differs) {
+            float slope = (float) (nanos - lastNanos) / (commands - lastCommands);
+            float fixedNanos = Math.max(0, Math.min(nanos - slope * commands, (nanos + lastNanos) / 2f));
+            callNanos += (fixedNanos - callNanos) / FIXED_CALLS;
+        }
+    }
+
+    /** At least half of a call counts for its commands, so that a wrong fixed cost cannot open the window wide. */
+    private double withoutCall(long nanos) {
+        return Math.max(nanos - callNanos, nanos / 2.0);
+    }
+
+    /** The cost of a batch and of its transaction, which does not depend on their size. */
+    long fixedNanos() {
+        return (long) (callNanos + commitNanos);
+    }
+
+    /** The window that the next calls need to show their fixed cost; 0 if they need none. */
+    int probeCommands() {
+        return probeCommands;
     }
 
     /** The time per command, erring on the high side. */

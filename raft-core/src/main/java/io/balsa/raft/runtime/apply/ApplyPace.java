@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.apply;
 
 import io.balsa.raft.runtime.agent.AtomicFields;
 import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.agent.TurnLength;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
@@ -10,15 +11,15 @@ import org.jspecify.annotations.Nullable;
  * Measures how fast a replica applies commands, and derives how many unapplied entries its log should hold (ADR 122). The apply
  * thread writes, except for {@link #beforeCommit}; any thread reads.
  *
- * <p>A sample is the time from a commit, or from the end of the previous sample, until the state machine returns. It thus includes
- * whatever delays commands, such as callbacks and the wait for a host's thread. It leaves out queries, which take turns with
- * the commands and would take as long with a smaller window.
+ * <p>Only the time in the state machine's commands and in their callbacks counts as the cost of a command. Any other delay would be as
+ * long with a smaller window, which would then only starve the commands. Such a delay therefore widens the window: a database's commit,
+ * queries, and the wait for a host's thread.
  */
 public final class ApplyPace {
     /** The unapplied entries should be worth an election timeout divided by this. */
     private static final int TARGET_DIVISOR = 4;
 
-    /** One command replicates while another is applied. On a host, other groups keep the thread busy. */
+    /** One command replicates while another is applied. */
     private static final int MIN_WINDOW = 2;
 
     // Cheap commands say nothing about a burst of expensive ones, so the window also grows only with use, as in TCP's
@@ -27,17 +28,11 @@ public final class ApplyPace {
     private static final int IDLE_WINDOW = 256;
     private static final int WINDOW_GROWTH = 3;
 
-    /** Two calls share the window, so with space for this many calls the batches double until their size costs time. */
-    private static final int CALLS_PER_WINDOW = 4;
+    /** A call may take this many times its fixed cost for commands. Two calls share the window. */
+    private static final int WORK_PER_FIXED_COST = 2;
 
     /** A fixed cost up to the target divided by this is no load, because larger batches would absorb it. */
     private static final int CHEAP_CALL_DIVISOR = 10;
-
-    /** On a shared thread, commands worth the target divided by this always fit: fewer would not shorten the wait for the thread. */
-    private static final int SHORT_TURN_DIVISOR = 50;
-
-    /** The mean of the thread's time per command covers about this many commands. */
-    private static final double TURN_MEMORY = 16;
 
     // Release stores spare each cycle several fences.
     private static final VarHandle SAMPLED = AtomicFields.of(MethodHandles.lookup(), "sampledNanos", long.class);
@@ -50,19 +45,25 @@ public final class ApplyPace {
 
     private final Clock clock;
     private final long targetNanos;
-    private final boolean batches;
-    private final boolean sharesThread;
+    private final @Nullable TurnLength sharedTurns; // null if the group has its own thread
 
+    // The parts of the current sample.
+    private boolean timesCommands;
+    private long commandsSinceNanos;
+    private long commandsUntilNanos;
+    private long waitedNanos;
+    private float callbackNanos; // per command, in the previous sample
+    private int lastCommands;
     private long turnSinceNanos;
-    private int turnCommands;
-    private long queriesSinceNanos;
-    private long queryNanos; // of the current sample
+    private long turnEndedNanos;
+    private long delayEndedNanos;
 
     // Like the cost, these estimates are published by the next write of appliedIndex.
-    private final ApplyCost cost = new ApplyCost();
+    private final ApplyCost cost;
     private float recentCommands; // applied shortly before sampledNanos
     private int idleWindow = FIRST_WINDOW;
-    private float turnCommandNanos; // the time that a command holds a shared thread, with its callbacks
+    private float delayNanos; // the longest recent time between commands, without commits and waits
+    private float waitNanos; // the last wait for a shared thread
 
     private volatile long sampledNanos;
     private volatile long appliedIndex;
@@ -74,19 +75,21 @@ public final class ApplyPace {
     private volatile @Nullable Runnable onProgress;
 
     /**
-     * @param batches whether the state machine shares work between commands, in {@code applyAll} or in a transaction
-     * @param sharesThread whether other groups use the apply thread too
+     * @param batches whether the state machine shares work between commands in {@code applyAll}
+     * @param sharedTurns the turns of the host's groups; null if no other group uses the apply thread
      */
-    public ApplyPace(Clock clock, long electionTimeoutNanos, boolean batches, boolean sharesThread) {
+    public ApplyPace(Clock clock, long electionTimeoutNanos, boolean batches, @Nullable TurnLength sharedTurns) {
         this.clock = clock;
-        this.batches = batches;
-        this.sharesThread = sharesThread;
+        this.sharedTurns = sharedTurns;
         targetNanos = electionTimeoutNanos / TARGET_DIVISOR;
+        cost = new ApplyCost(targetNanos, batches);
         long nowNanos = clock.nanoTime();
         sampledNanos = nowNanos;
         backlogSinceNanos = nowNanos;
         workingSinceNanos = nowNanos;
-        working = !sharesThread;
+        turnEndedNanos = nowNanos;
+        delayEndedNanos = nowNanos;
+        working = sharedTurns == null;
     }
 
     /** The time that the unapplied entries should be worth. */
@@ -95,35 +98,42 @@ public final class ApplyPace {
     }
 
     public boolean sharesThread() {
-        return sharesThread;
+        return sharedTurns != null;
     }
 
     /** How many entries may be appended but not applied, if replicating an entry takes this long. */
     public long window(long commitNanos, long nowNanos) {
-
         return Math.min(affordable(commitNanos), idleWindow + (long) (WINDOW_GROWTH * recentCommands(nowNanos)));
     }
 
-    /** How many commands are worth the target and this much more time. */
+    /** How many commands the group can apply within the target, its delays and this much more time. */
     long affordable(long extraNanos) {
-
-        return Math.max(minWindow(), (long)
-                ((targetNanos + extraNanos + CALLS_PER_WINDOW * cost.callNanos()) / cost.commandNanos()));
+        double nanos = (targetNanos + extraNanos + delayNanos + waitNanos) * share()
+                + 2.0 * WORK_PER_FIXED_COST * cost.fixedNanos();
+        int least = Math.max(sharesThread() ? 1 : MIN_WINDOW, cost.probeCommands());
+        return Math.max(least, (long) (nanos / cost.commandNanos()));
     }
 
-    private long minWindow() {
-        return sharesThread
-                ? Math.max(1, (long) (targetNanos / (SHORT_TURN_DIVISOR * (double) turnCommandNanos)))
-                : MIN_WINDOW;
+    /** The share of the time that a busy group gets its thread. However long the wait, the window thus holds one turn. */
+    private double share() {
+        double turnNanos = turnNanos();
+        return turnNanos / (turnNanos + waitNanos);
+    }
+
+    /** How long a cycle may apply commands. */
+    long turnNanos() {
+        long nanos = sharedTurns != null && waitNanos >= targetNanos ? sharedTurns.nanos() : TurnLength.FULL_NANOS;
+        return Math.max(nanos, WORK_PER_FIXED_COST * cost.fixedNanos());
     }
 
     private double recentCommands(long nowNanos) {
-        return (double) recentCommands * targetNanos / (targetNanos + Math.max(0, nowNanos - sampledNanos));
+        double memoryNanos = targetNanos + delayNanos + waitNanos + cost.fixedNanos();
+        return recentCommands * memoryNanos / (memoryNanos + Math.max(0, nowNanos - sampledNanos));
     }
 
     /** About how long this many commands take; 0 while that is unknown. */
     public long nanosFor(long commands) {
-        return (long) (commands * cost.marginalNanos());
+        return (long) (commands * cost.marginalNanos() / share());
     }
 
     /** How long committed entries have waited without any of them being applied. */
@@ -140,7 +150,7 @@ public final class ApplyPace {
     }
 
     private long currentWorkNanos(long backlogNanos, long nowNanos) {
-        long absorbedNanos = Math.min(cost.callNanos(), targetNanos / CHEAP_CALL_DIVISOR);
+        long absorbedNanos = Math.min(cost.fixedNanos(), targetNanos / CHEAP_CALL_DIVISOR);
         return working ? Math.max(0, Math.min(backlogNanos, nowNanos - workingSinceNanos) - absorbedNanos) : 0;
     }
 
@@ -162,9 +172,14 @@ public final class ApplyPace {
     }
 
     /** Returns the current time. */
-    long onCycleStart() {
+    long onCycleStart(long commitIndex) {
         turnSinceNanos = clock.nanoTime();
-        turnCommands = 0;
+        timesCommands = false;
+        if (sharedTurns != null && appliedIndex < commitIndex) {
+            long nanos = Math.min(turnSinceNanos - turnEndedNanos, stalledNanos(commitIndex, turnSinceNanos));
+            waitNanos = nanos;
+            waitedNanos += nanos;
+        }
         if (!working) {
             workSince(turnSinceNanos);
         }
@@ -172,29 +187,33 @@ public final class ApplyPace {
     }
 
     void onCycleEnd() {
-        if (sharesThread) {
-            pauseWork();
-            if (turnCommands > 0) {
-                double memory = turnCommandNanos == 0 ? 0 : TURN_MEMORY;
-                double nanos = memory * turnCommandNanos + (clock.nanoTime() - turnSinceNanos);
-                turnCommandNanos = (float) (nanos / (memory + turnCommands));
-            }
-        } else {
+        if (sharedTurns == null) {
             continueWork();
+            return;
+        }
+        pauseWork();
+        turnEndedNanos = clock.nanoTime();
+        if (waitNanos >= targetNanos) {
+            sharedTurns.add(turnEndedNanos - turnSinceNanos, targetNanos);
         }
     }
 
-    void beforeQueries() {
-        pauseWork();
-        queriesSinceNanos = clock.nanoTime();
+    /** The state machine is about to get entries. A transaction calls this for each of its runs. */
+    void beforeCommands() {
+        if (!timesCommands) {
+            timesCommands = true;
+            commandsSinceNanos = clock.nanoTime();
+            commandsUntilNanos = commandsSinceNanos;
+        }
     }
 
-    void afterQueries(long commitIndex) {
-        long nowNanos = clock.nanoTime();
-        queryNanos += Math.min(nowNanos - queriesSinceNanos, stalledNanos(commitIndex, nowNanos));
+    /** The state machine has returned from the entries. A database commits next. */
+    void afterCommands() {
+        commandsUntilNanos = clock.nanoTime();
     }
 
-    private void pauseWork() {
+    /** The thread turns to queries, or to other groups. */
+    void pauseWork() {
         WORKING.setRelease(this, false);
     }
 
@@ -228,10 +247,10 @@ public final class ApplyPace {
         pauseWork();
         WORKED.setRelease(this, workedNanos + workNanos);
         if (commands > 0) {
-            sample(commands, Math.max(0, nanos - queryNanos), nowNanos);
+            sample(commands, nanos, nowNanos);
         }
-        queryNanos = 0;
-        turnCommands += commands;
+        timesCommands = false;
+        waitedNanos = 0;
         BACKLOG_SINCE.setRelease(this, nowNanos);
         appliedIndex = index;
         Runnable action = onProgress;
@@ -240,14 +259,33 @@ public final class ApplyPace {
         }
     }
 
+    /** The futures of the commands that {@link #onApplied} has counted are complete. */
+    void afterCallbacks() {
+        callbackNanos = (float) (clock.nanoTime() - sampledNanos) / lastCommands;
+    }
+
+    /** @param nanos the time since the commit of the first command, or since the previous sample */
     private void sample(int commands, long nanos, long nowNanos) {
-
-        // Only a tiny batch shows the fixed cost. If that cost rises, the window shrinks until a batch is tiny.
-        long callNanos = !batches ? 0 : commands <= MIN_WINDOW ? nanos : Math.min(cost.callNanos(), nanos);
-
-        cost.add(commands, nanos, callNanos, targetNanos);
+        long otherNanos = nanos - waitedNanos - (nowNanos - commandsSinceNanos) - (long) (callbackNanos * lastCommands);
+        onDelay(Math.max(0, otherNanos), nowNanos);
+        cost.addCommit(nowNanos - commandsUntilNanos);
+        long commandNanos = commandsUntilNanos - commandsSinceNanos + (long) (callbackNanos * commands);
+        cost.add(commands, commandNanos, nowNanos - nanos - sampledNanos - (long) (callbackNanos * lastCommands));
+        lastCommands = commands;
         recentCommands = (float) (recentCommands(nowNanos) + commands);
         idleWindow = Math.min(IDLE_WINDOW, idleWindow + commands);
         SAMPLED.setRelease(this, nowNanos);
+    }
+
+    /**
+     * Commands get as much time as queries took, so a delay stands until commands have had more than that. A long delay counts in
+     * full only when it recurs, so that one pause cannot open the window wide.
+     */
+    private void onDelay(long nanos, long nowNanos) {
+        float standingNanos = nowNanos - nanos - delayEndedNanos > 2 * delayNanos ? 0 : delayNanos;
+        if (nanos >= standingNanos / 2) {
+            delayNanos = Math.min(nanos, 2 * standingNanos + TARGET_DIVISOR * targetNanos);
+            delayEndedNanos = nowNanos;
+        }
     }
 }

@@ -1,20 +1,16 @@
 package io.balsa.raft.runtime.apply;
 
 import io.balsa.raft.runtime.agent.Clock;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Limits how long one cycle applies commands, so that a long run delays neither results nor other groups. Apply thread only. */
 final class ApplyTurn {
 
-    /** Long compared with a database's commit, which ends each turn. */
-    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
     /** After this many commands of a turn, the clock is read only once per that many. */
     private static final int STRIDE = 16;
 
     private final @Nullable Clock clock; // null if the turn never ends
-    private long startNanos;
+    private long endNanos;
     private int commands;
     private boolean over;
 
@@ -27,8 +23,8 @@ final class ApplyTurn {
         return new ApplyTurn(null);
     }
 
-    void begin(long nowNanos) {
-        startNanos = nowNanos;
+    void begin(long nowNanos, long lengthNanos) {
+        endNanos = nowNanos + lengthNanos;
         commands = 0;
         over = false;
     }
@@ -40,7 +36,7 @@ final class ApplyTurn {
     }
 
     void checkTime() {
-        over = clock != null && clock.nanoTime() - startNanos >= TURN_NANOS;
+        over = clock != null && clock.nanoTime() - endNanos >= 0;
     }
 
     /** False until a command has been applied, so every turn makes progress. */

@@ -29,6 +29,13 @@ public sealed interface AdminRequest {
             return new Change(inEffect -> change, true, new OwnedFuture<>());
         }
 
+        /** Whether the change removes or demotes this voter. */
+        boolean endsVoteOf(NodeId voter, Membership inEffect) {
+            return change.apply(inEffect).steps().stream()
+                    .anyMatch(step -> step.equals(new MembershipChange.Remove(voter))
+                            || step.equals(new MembershipChange.Demote(voter)));
+        }
+
         @Override
         public Input toInput(long request, Membership inEffect) {
             return new Input.ChangeRequested(request, change.apply(inEffect), repeatable);

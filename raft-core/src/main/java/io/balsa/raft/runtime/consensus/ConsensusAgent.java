@@ -307,7 +307,7 @@ public final class ConsensusAgent extends AbstractAgent {
             // Only a leader with no admin request pending lets a batch wait. A non-leader rejects the batch anyway, and
             // a transfer would reject it later. An election takes more than one cycle, so no batch waits into a later
             // term.
-            boolean mayWait = core.role() == RaftRole.LEADER && !upkeep.hasAdminRequests();
+            boolean mayWait = core.role() == RaftRole.LEADER && !upkeep.releasesBatch();
             if (!mayWait && !(routed.isEmpty() && batching.isEmpty())) {
                 batching.release();
             }

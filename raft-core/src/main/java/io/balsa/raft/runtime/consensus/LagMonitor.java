@@ -8,7 +8,6 @@ import io.balsa.raft.core.PeerProgress;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.apply.ApplyAgent;
-import io.balsa.raft.runtime.apply.ApplyPace;
 import io.balsa.raft.runtime.health.CatchUpMonitor;
 import io.balsa.raft.runtime.state.Quarantine;
 import java.util.ArrayList;
@@ -63,16 +62,12 @@ public final class LagMonitor implements Duty {
         recoveredIndex = core.lastIndex();
     }
 
-    /** How long the oldest unapplied entry has been known to be committed, or the time to apply the backlog if that is longer. */
+    /** How long the oldest unapplied entry has been known to be committed. */
     public long lagNanos() {
         long nowNanos = clock.nanoTime();
-        long commitIndex = apply.committed().commitIndex();
-        long appliedIndex = apply.appliedIndex();
-        ApplyPace pace = apply.pace();
-        long ageNanos =
-                Math.max(unapplied.nanosSincePassed(appliedIndex, nowNanos), pace.stalledNanos(commitIndex, nowNanos));
-        // The estimate for a young backlog comes from other commands.
-        return ageNanos < pace.targetNanos() ? ageNanos : Math.max(ageNanos, pace.nanosFor(commitIndex - appliedIndex));
+        return Math.max(
+                unapplied.nanosSincePassed(apply.appliedIndex(), nowNanos),
+                apply.pace().stalledNanos(apply.committed().commitIndex(), nowNanos));
     }
 
     /** Whether the node is still applying what was committed before it started. The time that this takes is unknown at first. */

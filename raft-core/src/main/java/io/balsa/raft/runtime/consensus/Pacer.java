@@ -13,6 +13,7 @@ import io.balsa.raft.runtime.request.Proposal.Queueing;
 import io.balsa.raft.runtime.state.Quarantine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Lets a leader append only as many commands as its state machine can apply soon (ADR 122). The others wait before the log, where they
@@ -152,6 +153,12 @@ public final class Pacer implements Duty, ProposalFilter {
     /** Whether every command is going to fail, so that none should wait for that. */
     private boolean failsEverything() {
         return core.role() != RaftRole.LEADER || core.isDiskFull() || quarantine.isImposed();
+    }
+
+    /** Returns a test of whether the commands that wait now have all been appended, or have failed. */
+    public BooleanSupplier barrier() {
+        long mark = queue.mark();
+        return () -> queue.hasPassed(mark);
     }
 
     /** An admin request may end the leadership, so this cycle releases the whole queue if it is short. */

@@ -19,6 +19,11 @@ public interface ProposalFilter {
         return false;
     }
 
+    /** Whether no proposal may wait for a larger batch in this cycle. */
+    default boolean releasesBatch() {
+        return false;
+    }
+
     /** Whether the node must refuse to transfer its leadership for now. */
     default boolean blocksTransfers() {
         return false;

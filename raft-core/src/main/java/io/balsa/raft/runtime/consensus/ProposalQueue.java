@@ -8,17 +8,12 @@ import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.apply.ApplyPace;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.Proposal.Queueing;
-import io.balsa.raft.session.SessionRequest;
-import io.balsa.raft.storage.EntryKind;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -31,16 +26,16 @@ public final class ProposalQueue {
     /** Without {@code maxQueueDelay}, the waiting commands of remote clients may be worth this much time. */
     private static final long RETRIED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private record Waiting(Proposal proposal, long sinceNanos) {}
+    private record Waiting(Proposal proposal, long sinceNanos, long number) {}
 
     private final RaftConfig config;
     private final Clock clock;
     private final Requests requests;
+    private final SessionShares refusable;
 
     private @Nullable Deque<Waiting> waiting; // null while empty, which frees what a burst has allocated
     private volatile int size;
-    private int refusable;
-    private Map<Long, Integer> refusableBySession = Map.of();
+    private long lastNumber;
     private long standingSinceNanos;
     private long refusingUntilNanos;
 
@@ -48,7 +43,13 @@ public final class ProposalQueue {
         this.config = config;
         this.clock = clock;
         this.requests = requests;
+        refusable = newShares();
         refusingUntilNanos = clock.nanoTime();
+    }
+
+    /** Shares with this queue's limit, for commands that wait elsewhere. */
+    public SessionShares newShares() {
+        return new SessionShares(limitNanos());
     }
 
     public boolean isEmpty() {
@@ -61,37 +62,29 @@ public final class ProposalQueue {
 
     /** Whether some caller has not agreed to a refusal, neither by setting a limit nor by retrying. */
     synchronized boolean hasUnrefusable() {
-        return refusable < size;
+        return refusable.count() < size;
     }
 
     public synchronized void add(Proposal proposal, long nowNanos) {
         if (waiting == null) {
             waiting = new ArrayDeque<>();
-            refusableBySession = new HashMap<>();
             standingSinceNanos = nowNanos;
         }
-        waiting.add(new Waiting(proposal, nowNanos));
+        waiting.add(new Waiting(proposal, nowNanos, ++lastNumber));
         size++;
-        count(proposal, 1);
-    }
-
-    private void count(Proposal proposal, int change) {
         if (isRefusable(proposal)) {
-            refusable += change;
-            long session = sessionOf(proposal);
-            if (refusableBySession.merge(session, change, Integer::sum) == 0) {
-                refusableBySession.remove(session);
-            }
+            refusable.add(proposal);
         }
     }
 
-    /** All proposals other than session commands count as session 0. */
-    private static long sessionOf(Proposal proposal) {
-        return proposal.kind() == EntryKind.SESSION
-                        && SessionRequest.decode(ByteBuffer.wrap(proposal.command()))
-                                instanceof SessionRequest.Command command
-                ? command.session()
-                : 0;
+    /** Stands for the proposals that were added so far. */
+    synchronized long mark() {
+        return lastNumber;
+    }
+
+    /** Whether all proposals up to the mark have left the queue. */
+    synchronized boolean hasPassed(long mark) {
+        return waiting == null || waiting.getFirst().number > mark;
     }
 
     /** Removes the oldest proposal if it passes the test; otherwise returns null. */
@@ -108,10 +101,11 @@ public final class ProposalQueue {
     }
 
     private synchronized Proposal removed(Waiting entry) {
-        count(entry.proposal, -1);
+        if (isRefusable(entry.proposal)) {
+            refusable.remove(entry.proposal);
+        }
         if (--size == 0) {
             waiting = null;
-            refusableBySession = Map.of();
         }
         return entry.proposal;
     }
@@ -152,31 +146,21 @@ public final class ProposalQueue {
         refuse(takeExcess(pace, nowNanos), nowNanos);
     }
 
-    /** Whether this many refusable commands are worth more than the limit. */
-    public boolean isExcess(long commands, ApplyPace pace, long nowNanos) {
-        return pace.nanosFor(commands) > limitNanos() && commands > pace.window(0, nowNanos);
-    }
-
     private synchronized List<Proposal> takeExcess(ApplyPace pace, long nowNanos) {
         if (waiting == null || nowNanos - standingSinceNanos < limitNanos() / 2) {
             return List.of();
         }
         List<Proposal> excess = new ArrayList<>();
         for (Iterator<Waiting> newest = waiting.descendingIterator();
-                newest.hasNext() && isExcess(refusable, pace, nowNanos); ) {
+                newest.hasNext() && refusable.isExceeded(pace, nowNanos); ) {
             Waiting entry = newest.next();
-            if (isRefusable(entry.proposal) && usesItsShare(sessionOf(entry.proposal))) {
+            if (isRefusable(entry.proposal) && refusable.refuses(entry.proposal, pace, nowNanos)) {
                 newest.remove();
                 excess.add(removed(entry));
             }
         }
         Collections.reverse(excess);
         return excess;
-    }
-
-    /** A session with fewer waiting commands than the average keeps them, so that the busiest client cannot lock the others out. */
-    private boolean usesItsShare(long session) {
-        return (long) refusableBySession.getOrDefault(session, 0) * refusableBySession.size() >= refusable;
     }
 
     /** Fails proposals that are not in the queue, and lets health report that. */

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Everything that the consensus agent does besides replicating commands. The upkeep itself steps time, reads and admin requests.
@@ -18,6 +19,12 @@ import java.util.function.BooleanSupplier;
  * consensus thread. Any thread may queue work, and must then ask the agent for a full cycle.
  */
 public final class Upkeep {
+
+    /** A caller may repeat its request while an earlier attempt waits. */
+    private static final int MAX_POSTPONED = 8;
+
+    /** A change that would end this node's leadership, and so fail the commands that wait before the barrier. */
+    private record Postponed(AdminRequest change, BooleanSupplier barrier) {}
 
     private final RaftCore core;
     private final Cycle cycle;
@@ -27,6 +34,7 @@ public final class Upkeep {
     private final ProposalFilter[] proposalFilters;
     private final ProposalHook[] proposalHooks;
     private final ConsensusMonitor monitor;
+    private final Pacer pacer;
     private final CommitInquiry inquiry;
     private final ReadBatcher reads;
     private final Inbox<Input> inputs = new Inbox<>();
@@ -37,6 +45,7 @@ public final class Upkeep {
     // These requests are dequeued but not yet stepped. They are kept here so that stop can fail them.
     private volatile List<PendingRead<?>> takenReads = List.of();
     private volatile List<AdminRequest> takenAdminRequests = List.of();
+    private volatile List<Postponed> postponed = List.of(); // oldest first
 
     /** @param watched whether any caller has a watch on this node */
     public Upkeep(
@@ -46,6 +55,7 @@ public final class Upkeep {
             MessageGate gate,
             Features features,
             ConsensusMonitor monitor,
+            Pacer pacer,
             BooleanSupplier watched) {
         this.core = core;
         this.cycle = cycle;
@@ -55,6 +65,7 @@ public final class Upkeep {
         proposalFilters = features.proposalFilters().toArray(ProposalFilter[]::new);
         proposalHooks = features.proposalHooks().toArray(ProposalHook[]::new);
         this.monitor = monitor;
+        this.pacer = pacer;
         reads = new ReadBatcher(requests.callbacks());
         inquiry = new CommitInquiry(core, requests, watched);
         inputs.put(new Input.Started());
@@ -135,6 +146,15 @@ public final class Upkeep {
         return !takenAdminRequests.isEmpty();
     }
 
+    /** Whether a request must follow all commands that were proposed so far, so that none may wait for a larger batch. */
+    boolean releasesBatch() {
+        boolean releases = hasAdminRequests();
+        for (int i = 0; !releases && i < proposalFilters.length; i++) {
+            releases = proposalFilters[i].releasesBatch();
+        }
+        return releases;
+    }
+
     /** Runs the proposal hooks. Unlike the other steps, this one also runs in routine cycles. */
     void beforeProposals(long nowNanos) {
         cycle.setTime(nowNanos);
@@ -162,18 +182,44 @@ public final class Upkeep {
     }
 
     private int stepAdminRequests() {
+        int work = takenAdminRequests.size();
+        while (!postponed.isEmpty() && postponed.get(0).barrier.getAsBoolean()) {
+            AdminRequest change = postponed.get(0).change;
+            postponed = List.copyOf(postponed.subList(1, postponed.size()));
+            step(change);
+            work++;
+        }
         List<AdminRequest> batch = takenAdminRequests;
         for (int i = 0; i < batch.size(); i++) {
             takenAdminRequests = batch.subList(i + 1, batch.size());
-            if (batch.get(i) instanceof AdminRequest.Change && blocksMembershipChanges()) {
-                requests.admin().refuse(batch.get(i), ChangeRefusal.CHANGE_IN_PROGRESS);
-            } else if (batch.get(i) instanceof AdminRequest.Transfer transfer && blocks(transfer)) {
-                requests.admin().refuse(transfer, ChangeRefusal.LAGS);
+            if (!pacer.isSteady()
+                    && batch.get(i) instanceof AdminRequest.Change change
+                    && change.endsVoteOf(core.self(), core.membership())) {
+                postpone(change);
             } else {
-                cycle.step(requests.admin().ask(batch.get(i), core.membership()));
+                step(batch.get(i));
             }
         }
-        return batch.size();
+        return work;
+    }
+
+    private void postpone(AdminRequest change) {
+        if (postponed.size() == MAX_POSTPONED) {
+            requests.admin().refuse(change, ChangeRefusal.CHANGE_IN_PROGRESS);
+        } else {
+            postponed = Stream.concat(postponed.stream(), Stream.of(new Postponed(change, pacer.barrier())))
+                    .toList();
+        }
+    }
+
+    private void step(AdminRequest request) {
+        if (request instanceof AdminRequest.Change && blocksMembershipChanges()) {
+            requests.admin().refuse(request, ChangeRefusal.CHANGE_IN_PROGRESS);
+        } else if (request instanceof AdminRequest.Transfer transfer && blocks(transfer)) {
+            requests.admin().refuse(transfer, ChangeRefusal.LAGS);
+        } else {
+            cycle.step(requests.admin().ask(request, core.membership()));
+        }
     }
 
     /** A transfer to an invalid target goes to the core, whose refusal says that a retry cannot help. */
@@ -265,6 +311,7 @@ public final class Upkeep {
         requests.failQueued(List.of(), takenReads);
         requests.admin().failAll();
         requests.admin().failQueued(takenAdminRequests);
+        requests.admin().failQueued(postponed.stream().map(Postponed::change).toList());
         monitor.stop();
     }
 

@@ -1,7 +1,6 @@
 package io.balsa.raft.runtime.health;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.PeerProgress;
 import io.balsa.raft.core.RaftCore;
@@ -107,7 +106,8 @@ public final class Watchdog {
             transferTried = false;
             return Optional.empty();
         }
-        if (core.role() != RaftRole.LEADER || nowNanos - nextTransferNanos < 0 || !drained.getAsBoolean()) {
+        // Draining ends the pacing of the whole queue, so it must not precede a transfer that no voter would accept.
+        if (!core.hasSuccessor() || nowNanos - nextTransferNanos < 0 || !drained.getAsBoolean()) {
             return Optional.empty();
         }
         nextTransferNanos = nowNanos + thresholdNanos; // one slow command stalls every node in turn

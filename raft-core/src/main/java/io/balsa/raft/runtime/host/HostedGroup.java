@@ -12,6 +12,7 @@ import io.balsa.raft.runtime.agent.AgentGroup;
 import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.agent.TurnLength;
 import io.balsa.raft.storage.Storage;
 import java.time.Duration;
 import java.util.Map;
@@ -205,6 +206,11 @@ final class HostedGroup implements Hosting {
     @Override
     public void whenChanged(Runnable action) {
         wake = action;
+    }
+
+    @Override
+    public TurnLength applyTurns() {
+        return host.workers().applyTurns;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.agent.TurnLength;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,6 +22,7 @@ final class Workers {
     static final long SMALL_SNAPSHOT_BYTES = 16 << 20;
 
     final AtomicInteger awakeReplicas = new AtomicInteger();
+    final TurnLength applyTurns = new TurnLength();
     final AgentPool consensus;
     final AgentPool log;
     final AgentPool load;

@@ -56,7 +56,7 @@ class ApplyAgentTest {
                 Probe.NONE,
                 StateHome.MEMORY,
                 ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())),
-                new ApplyPace(() -> 0, 1_000_000_000, false, false));
+                new ApplyPace(() -> 0, 1_000_000_000, false, null));
     }
 
     private ApplyAgent agent(CommittedEntries committed) {

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.runtime.agent.TurnLength;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,11 +74,27 @@ class ApplyPaceTest {
     }
 
     @Test
+    void theFirstSampleAfterAnIdleTimeReplacesTheEstimate() {
+        for (int i = 0; i < 5; i++) {
+            apply(1, 2000 * MILLI);
+        }
+        nowNanos += 1000 * MILLI;
+        assertThat(window()).isEqualTo(2);
+
+        apply(2, 2000);
+
+        assertThat(window()).isGreaterThan(64);
+    }
+
+    @Test
     void callbacksNarrowTheWindowButAreNoLoad() {
         for (int i = 0; i < 100; i++) {
+            pace.beforeCommands();
             nowNanos += MILLI;
+            pace.afterCommands();
             pace.onApplied(++index, 1);
             nowNanos += 49 * MILLI;
+            pace.afterCallbacks();
             pace.onCycleEnd();
         }
 
@@ -86,37 +103,64 @@ class ApplyPaceTest {
     }
 
     @Test
-    void slowQueriesDoNotNarrowTheWindow() {
+    void slowQueriesWidenTheWindowByTheirTime() {
         for (int i = 0; i < 10; i++) {
-            pace.beforeQueries();
-            nowNanos += 400 * MILLI;
-            pace.afterQueries(index + 100);
-            nowNanos += MILLI;
-            index += 100;
-            pace.onApplied(index, 100);
+            cycle(2000 * MILLI, 200, 2000 * MILLI, 0);
         }
 
-        assertThat(window()).isGreaterThan(500);
+        assertThat(window()).isBetween(224L, 225L);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 50})
-    void aLongWaitForASharedThreadLeavesAShortTurnOfCommands(int perTurn) {
-        pace = new ApplyPace(() -> nowNanos, 1000 * MILLI, /* batches= */ false, /* sharesThread= */ true);
+    @Test
+    void oneLongPauseWidensTheWindowByAtMostAnElectionTimeout() {
+        saturate(30, 0, 10 * MILLI);
+
+        cycle(60_000 * MILLI, 1, 10 * MILLI, 0);
+
+        assertThat(window()).isEqualTo(125);
+    }
+
+    @Test
+    void aSlowerCommitWidensTheWindowAtOnce() {
+        for (int i = 0; i < 30; i++) {
+            cycle(0, 20, 200 * MILLI, 20 * MILLI);
+        }
+        long before = window();
+
+        cycle(0, 20, 200 * MILLI, 400 * MILLI);
+
+        assertThat(before).isEqualTo(32);
+        assertThat(window()).isBetween(65L, 75L);
+    }
+
+    @Test
+    void aLongWaitBehindLongCommandsLeavesAFullTurnOfCommands() {
+        TurnLength turns = new TurnLength();
+        pace = new ApplyPace(() -> nowNanos, 1000 * MILLI, /* batches= */ false, turns);
 
         for (int i = 0; i < 20; i++) {
-            nowNanos += 600 * MILLI;
-            pace.onCycleStart();
-            nowNanos += 5 * MILLI / perTurn;
-            pace.onApplied(++index, 1);
-            pace.onCycleEnd();
+            turns.add(300 * MILLI, pace.targetNanos());
+            cycle(900 * MILLI, 40, 40 * MILLI, 0);
         }
 
-        assertThat(window()).isEqualTo(perTurn);
+        assertThat(pace.turnNanos()).isEqualTo(50 * MILLI);
+        assertThat(window()).isBetween(50L, 65L);
+    }
+
+    @Test
+    void aLongWaitBehindShortCommandsShortensTheTurns() {
+        pace = new ApplyPace(() -> nowNanos, 1000 * MILLI, /* batches= */ false, new TurnLength());
+
+        for (int i = 0; i < 500; i++) {
+            cycle(2000 * MILLI, (int) (pace.turnNanos() / MILLI), pace.turnNanos(), 0);
+        }
+
+        assertThat(pace.turnNanos()).isEqualTo(5 * MILLI);
+        assertThat(window()).isEqualTo(5);
     }
 
     private ApplyPace pace(boolean batches) {
-        return new ApplyPace(() -> nowNanos, 1000 * MILLI, batches, /* sharesThread= */ false);
+        return new ApplyPace(() -> nowNanos, 1000 * MILLI, batches, /* sharedTurns= */ null);
     }
 
     private long window() {
@@ -134,10 +178,21 @@ class ApplyPaceTest {
     }
 
     private void apply(int commands, long nanos) {
+        cycle(0, commands, nanos, 0);
+    }
+
+    /** The commands are committed, and wait before the cycle begins. */
+    private void cycle(long waitNanos, int commands, long commandNanos, long commitNanos) {
         pace.beforeCommit(index);
-        nowNanos += nanos;
         index += commands;
+        nowNanos += waitNanos;
+        pace.onCycleStart(index);
+        pace.beforeCommands();
+        nowNanos += commandNanos;
+        pace.afterCommands();
+        nowNanos += commitNanos;
         pace.onApplied(index, commands);
+        pace.afterCallbacks();
         pace.onCycleEnd();
     }
 }

@@ -113,7 +113,7 @@ class RestoringTest {
                 Probe.NONE,
                 StateHome.MEMORY,
                 ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())),
-                new ApplyPace(() -> 0, 1_000_000_000, false, false));
+                new ApplyPace(() -> 0, 1_000_000_000, false, null));
     }
 
     @Test

@@ -66,6 +66,6 @@ public final class StateWithoutSnapshots {
                 Probe.NONE,
                 StateHome.MEMORY,
                 ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())),
-                new ApplyPace(() -> 0, 1_000_000_000, false, false));
+                new ApplyPace(() -> 0, 1_000_000_000, false, null));
     }
 }

@@ -12,6 +12,7 @@ final class ForwardedCommand extends Proposal {
 
     private final ForwardedProposal request;
     private final ForwardedIntake intake;
+    private volatile boolean ended;
 
     ForwardedCommand(ForwardedProposal request, ForwardedIntake intake) {
         super(request.kind(), request.command());
@@ -23,9 +24,14 @@ final class ForwardedCommand extends Proposal {
         return request;
     }
 
+    boolean hasEnded() {
+        return ended;
+    }
+
     /** Bypasses the callback executor: no user future is involved. */
     @Override
     public void complete(Applied applied, Completer completer) {
+        ended = true;
         intake.applied(request, applied);
     }
 
@@ -36,6 +42,7 @@ final class ForwardedCommand extends Proposal {
 
     @Override
     public void fail(RaftException failure, Completer completer) {
+        ended = true;
         intake.failed(request, failure);
     }
 }

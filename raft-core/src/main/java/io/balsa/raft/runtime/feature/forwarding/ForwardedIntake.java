@@ -3,12 +3,14 @@ package io.balsa.raft.runtime.feature.forwarding;
 import io.balsa.raft.Applied;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.ForwardId;
 import io.balsa.raft.message.ForwardedFailure;
 import io.balsa.raft.message.ForwardedFailure.Reason;
 import io.balsa.raft.message.ForwardedProposal;
@@ -29,8 +31,12 @@ import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.transport.Frame;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,6 +53,8 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
 
     private static final int MAX_MESSAGE_LENGTH = 1000;
 
+    private record Origin(NodeId follower, long incarnation) {}
+
     private final RaftCore core;
     private final NodeId self;
     private final Quarantine quarantine;
@@ -55,6 +63,9 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
     private final Sender sender;
     private final Runnable wake;
     private final Inbox<NodeMessage> replies = new Inbox<>();
+    private final long noticeIntervalNanos;
+    private final Deque<ForwardedCommand> held = new ArrayDeque<>(0); // oldest first; some may have ended
+    private long nextNoticeNanos;
     private List<ForwardedCommand> taken = new ArrayList<>();
     private SeenForwards seen = new SeenForwards();
     private long seenTerm; // the last term in which this node received a forwarded proposal as leader; 0 if none
@@ -63,6 +74,7 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
     /** @param wake wakes the consensus agent */
     public ForwardedIntake(
             RaftCore core,
+            RaftConfig config,
             Quarantine quarantine,
             CommandCheck check,
             ByteBudget pendingBytes,
@@ -70,6 +82,7 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
             Runnable wake) {
         this.core = core;
         self = core.self();
+        noticeIntervalNanos = config.electionTimeout().toNanos() / 2;
         this.quarantine = quarantine;
         this.check = check;
         this.pendingBytes = pendingBytes;
@@ -153,6 +166,8 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
         List<ForwardedCommand> all = taken;
         taken = new ArrayList<>();
         if (core.role() == RaftRole.LEADER && core.currentTerm() == seenTerm) {
+            nextNoticeNanos = held.isEmpty() ? cycle.nowNanos() + noticeIntervalNanos : nextNoticeNanos;
+            held.addAll(all);
             List<Proposal> together = new ArrayList<>(all);
             together.addAll(own);
             return together;
@@ -226,6 +241,7 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
      */
     @Override
     public void poll(Cycle cycle) {
+        noticeHeld(cycle.nowNanos());
         if (replies.isEmpty()) {
             return;
         }
@@ -241,6 +257,25 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
             awaited.forEach((follower, index) -> cycle.step(new Input.CommitAwaited(follower, index)));
             cycle.dispatch();
         }
+    }
+
+    /** A follower cannot tell a lost proposal from one that waits behind other commands, so the leader reports the latter. */
+    private void noticeHeld(long nowNanos) {
+        while (!held.isEmpty() && held.getFirst().hasEnded()) {
+            held.removeFirst();
+        }
+        if (held.isEmpty() || nowNanos - nextNoticeNanos < 0) {
+            return;
+        }
+        nextNoticeNanos = nowNanos + noticeIntervalNanos;
+        held.removeIf(ForwardedCommand::hasEnded);
+        Map<Origin, Long> lowest = new LinkedHashMap<>();
+        for (ForwardedCommand command : held) {
+            ForwardId id = command.request().id();
+            lowest.merge(new Origin(command.request().from(), id.incarnation()), id.number(), Math::min);
+        }
+        lowest.forEach((origin, number) -> replies.put(
+                ForwardedFailure.pending(term, self, origin.follower, new ForwardId(origin.incarnation, number))));
     }
 
     /** Always true, because a new request or a queued reply triggers a full cycle anyway. */

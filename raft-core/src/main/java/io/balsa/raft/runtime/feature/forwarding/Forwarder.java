@@ -25,6 +25,7 @@ import io.balsa.raft.runtime.consensus.Peers;
 import io.balsa.raft.runtime.consensus.ProposalFilter;
 import io.balsa.raft.runtime.consensus.ProposalQueue;
 import io.balsa.raft.runtime.consensus.Requests;
+import io.balsa.raft.runtime.consensus.SessionShares;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.request.FailedCommands;
 import io.balsa.raft.runtime.request.PendingRead;
@@ -38,8 +39,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 /**
  * The follower's side of forwarding: sends each proposal to the leader once, without retries. The future completes when
  * this node has applied the command too, so callers read their own writes. After a leader change, or two election
- * timeouts without a reply, the outcome is unknown. Proposals beyond the limit on bytes in flight wait in order.
- * Runs on the consensus thread.
+ * timeouts without a sign that the leader works on it, the outcome is unknown. Proposals beyond the limit on bytes in flight wait in
+ * order. Runs on the consensus thread.
  */
 public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
 
@@ -58,8 +59,8 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
     private final ByteBudget pendingBytes;
     private final NavigableMap<Long, Waiting> waiting = new ConcurrentSkipListMap<>(); // in deadline order
     private final ProposalQueue unsent; // empty unless some proposal is in flight
+    private final SessionShares retried; // in flight
     private long unsentTerm;
-    private int retriedInFlight;
     private long lastNumber;
     private long patientUntilNanos; // a leader that replies in order is working through its queue
 
@@ -77,6 +78,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
             ByteBudget pendingBytes,
             ProposalQueue unsent) {
         this.unsent = unsent;
+        retried = unsent.newShares();
         this.core = core;
         self = core.self();
         this.incarnation = incarnation;
@@ -109,12 +111,22 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
                 patientUntilNanos = cycle.nowNanos() + timeoutNanos;
             }
             onResult(reply);
+        } else if (message instanceof ForwardedFailure notice && notice.isPendingFor(incarnation)) {
+            onPending(notice, cycle.nowNanos());
         } else if (message instanceof ForwardedFailure reply) {
             onFailure(reply);
         } else {
             return true;
         }
         return false;
+    }
+
+    /** An earlier proposal keeps its deadline: it was lost, or its reply is on the way. */
+    private void onPending(ForwardedFailure notice, long nowNanos) {
+        waiting.tailMap(notice.id().number())
+                .replaceAll((number, asked) -> asked.leader.equals(notice.from())
+                        ? new Waiting(asked.proposal, asked.leader, asked.term, nowNanos + timeoutNanos)
+                        : asked);
     }
 
     private void forward(List<Proposal> proposals, NodeId leader, long term, long nowNanos) {
@@ -125,9 +137,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
         long before = lastNumber;
         sendUnsent(leader, term, nowNanos);
         for (Proposal proposal : proposals) {
-            // The leader cannot tell that a forwarded command is a remote client's, so this node's own pace decides.
-            if (proposal.queueing() == Proposal.Queueing.RETRIED
-                    && unsent.isExcess(retriedInFlight, apply.pace(), nowNanos)) {
+            if (isExcess(proposal, nowNanos)) {
                 unsent.refuse(List.of(proposal), nowNanos);
                 continue;
             }
@@ -145,6 +155,11 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
         }
     }
 
+    /** The leader cannot tell that a forwarded command is a remote client's, so this node's own pace decides. */
+    private boolean isExcess(Proposal proposal, long nowNanos) {
+        return proposal.queueing() == Proposal.Queueing.RETRIED && retried.refusesNew(proposal, apply.pace(), nowNanos);
+    }
+
     private void sendUnsent(NodeId leader, long term, long nowNanos) {
         unsent.refuseExpired(nowNanos);
         for (Proposal next = unsent.pollIf(this::reserve); next != null; next = unsent.pollIf(this::reserve)) {
@@ -158,11 +173,15 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
 
     private void release(Proposal proposal) {
         inFlight.release(proposal.sizeBytes());
-        retriedInFlight -= proposal.queueing() == Proposal.Queueing.RETRIED ? 1 : 0;
+        if (proposal.queueing() == Proposal.Queueing.RETRIED) {
+            retried.remove(proposal);
+        }
     }
 
     private void send(Proposal proposal, NodeId leader, long term, long nowNanos) {
-        retriedInFlight += proposal.queueing() == Proposal.Queueing.RETRIED ? 1 : 0;
+        if (proposal.queueing() == Proposal.Queueing.RETRIED) {
+            retried.add(proposal);
+        }
         long number = ++lastNumber;
         waiting.put(number, new Waiting(proposal, leader, term, nowNanos + timeoutNanos));
         sender.send(new ForwardedProposal(

@@ -27,6 +27,7 @@ import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.consensus.Duty;
 import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.Pacer;
 import io.balsa.raft.runtime.consensus.Peers;
 import io.balsa.raft.runtime.consensus.ProposalFilter;
 import io.balsa.raft.runtime.consensus.Stamp;
@@ -40,13 +41,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Appends the entries that change the {@link GroupState}: it serves {@code FeatureAdmin} requests, starts an operator's bootstrap, pauses
- * the membership policy, raises the library level of a new cluster and records the {@link BootstrapWindow}. An activation surveys the
- * members, appends the new state, and appends it again once it is committed. Runs on the consensus thread; any thread may submit requests or stop it.
+ * the membership policy, raises the library level of a new cluster and records the {@link BootstrapWindow}. An activation waits for the
+ * commands that were proposed before it, surveys the members, appends the new state, and appends it again once it is committed. Runs on
+ * the consensus thread; any thread may submit requests or stop it.
  */
 public final class GroupStateCoordinator implements Duty, MessageFilter, ProposalFilter {
 
@@ -88,6 +91,8 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
 
     private static final class Activation extends Request<Levels> {
         private Levels levels;
+        private boolean seen;
+        private @Nullable BooleanSupplier barrier;
         private boolean tried;
         private volatile long appendedInTerm; // the term in which the activation was appended; 0 until then
 
@@ -111,6 +116,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     private final HistoryParts history;
     private final Peers peers;
     private final ApplyAgent apply;
+    private final Pacer pacer;
     private final Optional<LevelTrials> trials; // present if there is a database
     private final long timeoutNanos;
     private final ConcurrentLinkedQueue<Request<?>> requests = new ConcurrentLinkedQueue<>();
@@ -122,6 +128,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
 
     private long surveyedTerm; // the term in which the first round of the automatic survey ended
     private boolean holdsForLevel;
+    private boolean heldInCycle; // whether this cycle has kept proposals from the pacer
     private long nextAutomaticNanos;
     private long lastNonce;
     private volatile boolean hasWork;
@@ -133,10 +140,12 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
             HistoryParts history,
             Peers peers,
             ApplyAgent apply,
+            Pacer pacer,
             Optional<LevelTrials> trials,
             RaftConfig config,
             Clock clock) {
         this.trials = trials;
+        this.pacer = pacer;
         this.core = core;
         this.log = log;
         this.history = history;
@@ -243,7 +252,8 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
         boolean awaitsHistory = holdsProposals();
         holdsForLevel = (awaitsHistory || awaitsSurvey)
                 && (holdsForLevel || arrived.stream().anyMatch(this::needsLevel));
-        return awaitsHistory || holdsForLevel;
+        heldInCycle = awaitsHistory || holdsForLevel;
+        return heldInCycle;
     }
 
     private boolean needsLevel(Proposal proposal) {
@@ -288,6 +298,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
         if (trials.isPresent()) {
             trials.get().closeUnless(this::awaitsAppend);
         }
+        heldInCycle = false;
         history.guard().poll(cycle);
         history.bootstrapHealth().update(cycle.nowNanos());
     }
@@ -311,6 +322,9 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
             return pollAutomatic(nowNanos).or(() -> recordWindow(nowNanos));
         }
         for (Request<?> request : requests) {
+            if (request instanceof Activation activation && !request.future.isDone() && awaitsCommands(activation)) {
+                continue;
+            }
             LevelSurvey survey = request.survey == null ? newSurvey() : request.survey;
             request.survey = survey;
             survey.poll(nowNanos);
@@ -332,6 +346,29 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
             }
         }
         return pollAutomatic(nowNanos);
+    }
+
+    /**
+     * Whether commands that were proposed before the activation are not appended yet. The cycle that first sees the request may have taken
+     * its proposals earlier, so only the next cycle finds all of them in the pacer.
+     */
+    private boolean awaitsCommands(Activation request) {
+        if (!request.seen) {
+            request.seen = true;
+            hasWork = true;
+            return true;
+        }
+        if (request.barrier == null && !heldInCycle) {
+            request.barrier = pacer.barrier();
+        }
+        return request.barrier == null || !request.barrier.getAsBoolean();
+    }
+
+    @Override
+    public boolean releasesBatch() {
+        return !requests.isEmpty()
+                && requests.stream()
+                        .anyMatch(request -> request instanceof Activation activation && activation.barrier == null);
     }
 
     private Optional<Proposal> advance(Activation request, LevelSurvey survey) {

@@ -1,0 +1,71 @@
+package io.balsa.raft.runtime.consensus;
+
+import io.balsa.raft.runtime.apply.ApplyPace;
+import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.storage.EntryKind;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Counts waiting commands that may be refused, by session, and decides which of them are too many. One command of each session always
+ * waits for its turn. Refusing that command would give its place to the client that was just served, and the others would starve. The
+ * session table bounds the number of sessions. Not thread-safe.
+ */
+public final class SessionShares {
+    private final long limitNanos;
+    private Map<Long, Integer> bySession = Map.of(); // not allocated while empty
+    private int count;
+
+    /** @param limitNanos the time that the sessions' further commands may be worth together */
+    SessionShares(long limitNanos) {
+        this.limitNanos = limitNanos;
+    }
+
+    public void add(Proposal proposal) {
+        bySession = count++ == 0 ? new HashMap<>() : bySession;
+        bySession.merge(sessionOf(proposal), 1, Integer::sum);
+    }
+
+    public void remove(Proposal proposal) {
+        bySession.computeIfPresent(sessionOf(proposal), (session, own) -> own == 1 ? null : own - 1);
+        bySession = --count == 0 ? Map.of() : bySession;
+    }
+
+    int count() {
+        return count;
+    }
+
+    /** Whether the commands beyond each session's first are worth more than the limit. */
+    boolean isExceeded(ApplyPace pace, long nowNanos) {
+        int further = count - bySession.size();
+        return pace.nanosFor(further) > limitNanos && further > pace.window(0, nowNanos);
+    }
+
+    /**
+     * Whether a counted command should be refused. A session with fewer commands than the average keeps them, so that the busiest client
+     * cannot lock the others out.
+     */
+    boolean refuses(Proposal proposal, ApplyPace pace, long nowNanos) {
+        long own = bySession.getOrDefault(sessionOf(proposal), 0);
+        return own > 1 && own * bySession.size() >= count && isExceeded(pace, nowNanos);
+    }
+
+    /** Whether a command would be refused if it were added. */
+    public boolean refusesNew(Proposal proposal, ApplyPace pace, long nowNanos) {
+        add(proposal);
+        boolean refused = refuses(proposal, pace, nowNanos);
+        remove(proposal);
+        return refused;
+    }
+
+    /** All proposals other than session commands count as session 0. */
+    private static long sessionOf(Proposal proposal) {
+        return proposal.kind() == EntryKind.SESSION
+                        && SessionRequest.decode(ByteBuffer.wrap(proposal.command()))
+                                instanceof SessionRequest.Command command
+                ? command.session()
+                : 0;
+    }
+}
