@@ -206,7 +206,8 @@ public final class RaftClient implements AutoCloseable {
         /**
          * How long to wait for one node before trying another; 10 ms to 60 s, 3 s by default. A query that has started is
          * awaited until the {@link #timeout}, and a silent node is left earlier if that timeout is short.
-         * While a group commits too slowly for it, the wait for its commands doubles, up to a third of the
+         * A command keeps waiting while its node is ready and applies some entry within each such time.
+         * While a group commits too slowly even for that, the wait for its commands doubles, up to a third of the
          * {@link #timeout} and 60 s. Requests in the same batch share that wait.
          */
         public Builder attemptTimeout(Duration limit) {

@@ -49,6 +49,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
 
     private static final int MAX_ERROR_BYTES = 4096;
     private static final int MAX_RESOURCES = 256;
+    private static final HttpField OVERTIME = new HttpField(Batch.OVERTIME_HEADER, "commands");
 
     private final HttpClient http = new HttpClient(new HttpClientTransportOverHTTP(new DirectConnector()));
     private final Map<String, Resource> resources = new ConcurrentHashMap<>();
@@ -160,6 +161,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                     .method("POST")
                     .headers(headers -> {
                         headers.add(resource.host);
+                        headers.add(OVERTIME);
                         token.ifPresent(value -> headers.put("Authorization", "Bearer " + value));
                     })
                     .body(new ByteBufferRequestContent(Batch.CONTENT_TYPE, ByteBuffer.wrap(body)))

@@ -25,11 +25,13 @@ public record Limits(int maxRequestBytes, int maxBufferedBytes, int maxConcurren
         }
     }
 
-    /** 4 MiB per request, a sixteenth of the heap (8 to 256 MiB) buffered, and 256 concurrent requests. */
+    /**
+     * 4 MiB per request, a sixteenth of the heap (8 to 256 MiB) buffered, and a concurrent request for each 256 KiB of heap (256 to 2,048).
+     * Each client that waits for a command needs a request to keep its turn.
+     */
     public static Limits defaults() {
-        return new Limits(
-                4 << 20,
-                (int) Math.max(8 << 20, Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 16)),
-                256);
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        return new Limits(4 << 20, (int) Math.max(8 << 20, Math.min(256 << 20, heapBytes / 16)), (int)
+                Math.max(256, Math.min(2048, heapBytes >> 18)));
     }
 }

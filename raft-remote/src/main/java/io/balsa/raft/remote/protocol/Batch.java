@@ -17,6 +17,10 @@ public record Batch(String cluster, int waitMillis, int directoryChecksum, List<
 
     public static final String PATH = "/v1/batch";
     public static final String CONTENT_TYPE = "application/vnd.balsa.batch";
+
+    /** A request with this header lets its commands wait beyond {@link #waitMillis}, while their node makes progress. */
+    public static final String OVERTIME_HEADER = "Balsa-Overtime";
+
     public static final int MAX_ITEMS = 1024;
 
     /** How many items a client puts into a batch, which leaves a place for the {@link HistoryTrailer}. */

@@ -45,7 +45,9 @@ public final class BatchRoute {
             batch = decode(request, Batch::decode);
             RouteShares.Ticket ticket = shares.open(batch.items(), request.body().length);
             try {
-                stream = new BatchStream(batch, start(dispatcher, cores, batch, ticket, request), ticket, arrivalNanos);
+                RunningBatch running = start(dispatcher, cores, batch, ticket, request);
+                boolean keepsCommands = request.header(Batch.OVERTIME_HEADER).isPresent();
+                stream = new BatchStream(batch, running, ticket, arrivalNanos, keepsCommands);
             } catch (Throwable e) {
                 ticket.close();
                 throw e;
@@ -80,16 +82,21 @@ public final class BatchRoute {
             throw new HttpProblem(503, "the endpoint is overloaded: too many commands await validation");
         }
         try {
-            return dispatcher.start(batch, request.caller(), (running, index, item, node, wakeups) -> {
-                if (ticket.admits(item)) {
-                    dispatcher.submit(running, index, item, node, wakeups);
-                } else {
-                    running.add(Reply.of(index, Reply.Status.BUSY, CROWDED));
-                }
-            });
+            return dispatcher.start(batch, request.caller(), within(ticket, dispatcher));
         } finally {
             cores.release();
         }
+    }
+
+    /** Submits the items that the ticket admits, and refuses the others. */
+    static Dispatcher.Submitter within(RouteShares.Ticket ticket, Dispatcher dispatcher) {
+        return (running, index, item, node, wakeups) -> {
+            if (ticket.admits(item)) {
+                dispatcher.submit(running, index, item, node, wakeups);
+            } else {
+                running.add(Reply.of(index, Reply.Status.BUSY, CROWDED));
+            }
+        };
     }
 
     /**

@@ -23,27 +23,32 @@ final class BatchStream extends ReplyStream {
 
     private enum Phase {
         WAITING,
-        /** The wait is over, but a query is running. */
+        /** The wait is over, but a query is running, or commands wait for their turn. */
         OVERTIME,
         EXPIRED
     }
 
-    private final long deadlineNanos;
+    private final long waitNanos;
+    private final boolean keepsCommands;
     private final long keepAliveMillis;
     private final long lingerMillis;
     private final RouteShares.Ticket ticket;
     private final Queue<Reply> large = new ArrayDeque<>(); // bounded by the reply budget
     private List<Reply> written = List.of();
+    private long deadlineNanos;
     private Phase phase = Phase.WAITING;
 
     /** Clients of an earlier release accept one reply more than a full batch has items. */
     private int spareReplies;
 
-    BatchStream(Batch batch, RunningBatch running, RouteShares.Ticket ticket, long arrivalNanos) {
+    BatchStream(
+            Batch batch, RunningBatch running, RouteShares.Ticket ticket, long arrivalNanos, boolean keepsCommands) {
         super(running);
         this.ticket = ticket;
         running.onClose(ticket::close);
-        deadlineNanos = arrivalNanos + TimeUnit.MILLISECONDS.toNanos(batch.waitMillis());
+        this.keepsCommands = keepsCommands;
+        waitNanos = TimeUnit.MILLISECONDS.toNanos(batch.waitMillis());
+        deadlineNanos = arrivalNanos + waitNanos;
         keepAliveMillis = Math.max(1, Math.min(MAX_KEEP_ALIVE_MILLIS, batch.waitMillis() / 2));
         lingerMillis = running.gathersFollowUp()
                 ? Math.max(1, Math.min(LONE_COMMAND_LINGER_MILLIS, batch.waitMillis() / 8))
@@ -62,8 +67,9 @@ final class BatchStream extends ReplyStream {
         if (large.isEmpty()) {
             running.await(lingerMillis, phase == Phase.OVERTIME ? keepAliveMillis : pauseMillis);
         }
-        if (phase == Phase.WAITING && System.nanoTime() - deadlineNanos >= 0) {
-            phase = running.expire() ? Phase.OVERTIME : Phase.EXPIRED;
+        if (phase != Phase.EXPIRED && System.nanoTime() - deadlineNanos >= 0) {
+            deadlineNanos = System.nanoTime() + waitNanos;
+            phase = running.expire(keepsCommands) ? Phase.OVERTIME : Phase.EXPIRED;
         }
         written = takeSmallFirst();
         if (written.isEmpty() && keepsAlive && !isOver()) {

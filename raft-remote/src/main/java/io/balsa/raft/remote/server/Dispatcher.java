@@ -153,6 +153,7 @@ public final class Dispatcher {
     }
 
     private void propose(RunningBatch running, int index, Item item, RaftNode node, DeferredWakeups wakeups) {
+        running.trackCommand(index, node);
         try {
             commands.propose(
                     node,

@@ -1,5 +1,6 @@
 package io.balsa.raft.remote.server;
 
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
@@ -7,6 +8,7 @@ import io.balsa.raft.remote.server.ReplyBudget.Use;
 import io.balsa.raft.runtime.request.ReadSlots;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -31,11 +33,22 @@ public final class RunningBatch implements AutoCloseable {
         }
     }
 
+    /** The batch's commands for one node, and that node's applied index when their wait began. */
+    private static final class Commands {
+        private final BitSet items = new BitSet();
+        private long appliedIndex;
+
+        Commands(RaftNode node) {
+            appliedIndex = node.status().appliedIndex();
+        }
+    }
+
     private final ReplyBudget budget;
     private final Reply directory;
     private final int items;
     private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
     private final Map<Integer, Consumer<Reply>> beforeReplies = new ConcurrentHashMap<>(); // by item
+    private final Map<RaftNode, Commands> commands = new HashMap<>(); // starting thread only
     private final BitSet answered = new BitSet();
     private List<Reply> ready = new ArrayList<>();
     private int unanswered;
@@ -166,6 +179,10 @@ public final class RunningBatch implements AutoCloseable {
         reads.add(new Read(item, read));
     }
 
+    void trackCommand(int item, RaftNode node) {
+        commands.computeIfAbsent(node, Commands::new).items.set(item);
+    }
+
     List<Read> pendingReads() {
         return reads.stream().filter(read -> !read.future.isDone()).toList();
     }
@@ -179,13 +196,14 @@ public final class RunningBatch implements AutoCloseable {
     }
 
     /**
-     * Ends the wait. Reads that have not started are withdrawn, so that another node can run them. A query that is
-     * running keeps the batch open, because a retry would only run it again; the commands then get their reply now.
+     * Ends one wait. Reads that have not started are withdrawn, so that another node can run them. A query that is
+     * running keeps the batch open, because a retry would only run it again; the items that do not stay then get their reply now.
      *
+     * @param keepsCommands whether commands also stay while their node makes progress. A retry would lose their place in its queue
      * @return whether the batch stays open
      */
-    boolean expire() {
-        BitSet running = new BitSet();
+    boolean expire(boolean keepsCommands) {
+        BitSet running = keepsCommands ? commandsInProgress() : new BitSet();
         for (Read read : reads) {
             if (read.isWaiting()) {
                 add(Reply.of(
@@ -201,6 +219,21 @@ public final class RunningBatch implements AutoCloseable {
             }
         }
         return !running.isEmpty();
+    }
+
+    private BitSet commandsInProgress() {
+        BitSet inProgress = new BitSet();
+        commands.forEach((node, own) -> {
+            long before = own.appliedIndex;
+            own.appliedIndex = node.status().appliedIndex();
+            if (own.appliedIndex > before && node.health().ready()) {
+                inProgress.or(own.items);
+            }
+        });
+        synchronized (this) {
+            inProgress.andNot(answered);
+        }
+        return inProgress;
     }
 
     private synchronized boolean isAnswered(int item) {

@@ -39,7 +39,7 @@ class BatchAdmissionTest {
     void aCommandsReplyOvertakesLargeAnswersWhoseSpaceIsFreedOnceWritten() throws InterruptedException {
         List<Item> items = List.of(READ, READ, READ, READ, READ, READ, COMMAND);
         RunningBatch running = start(items);
-        BatchStream stream = new BatchStream(batchOf(items), running, shares.open(items, 0), System.nanoTime());
+        BatchStream stream = new BatchStream(batchOf(items), running, shares.open(items, 0), System.nanoTime(), true);
         for (int item = 0; item < 6; item++) {
             assertThat(running.reserveAnswer(ANSWER_BYTES)).isTrue();
             running.add(new Reply(item, Reply.Status.OK, new byte[ANSWER_BYTES]));

@@ -1,0 +1,126 @@
+package io.balsa.raft.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.remote.protocol.Batch;
+import io.balsa.raft.remote.protocol.Item;
+import io.balsa.raft.remote.protocol.Reply;
+import io.balsa.raft.remote.protocol.ReplyDecoder;
+import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.transport.LocalNetwork;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A remote command waits behind local commands, which the test lets through one by one. */
+@Timeout(30)
+class WaitingCommandTest {
+    private static final int WAIT_MILLIS = 1000;
+    private static final int LOCAL_COMMANDS = 1000;
+
+    private final Semaphore permits = new Semaphore(0);
+    private RaftNode node;
+    private RaftEndpoint endpoint;
+
+    @BeforeEach
+    void start() {
+        node = RaftNode.builder()
+                .cluster("queue")
+                .id(1)
+                .member(1, "n1")
+                .storage(new MemoryStorage())
+                .transport(new LocalNetwork(1).transport())
+                .stateMachine(command -> {
+                    permits.acquireUninterruptibly();
+                    return new byte[0];
+                })
+                .build();
+        node.start();
+        node.awaitLeader().join();
+        node.barrier().join();
+        endpoint = RaftEndpoint.builder(node).start();
+        IntStream.range(0, LOCAL_COMMANDS).forEach(i -> {
+            var unused = node.propose(new byte[1]);
+        });
+    }
+
+    @AfterEach
+    void stop() {
+        permits.release(LOCAL_COMMANDS);
+        endpoint.close();
+        node.close();
+    }
+
+    @Test
+    void keepsItsPlaceWhileTheNodeMakesProgress() {
+        CompletableFuture<List<Reply.Status>> replies = post(/* overtime= */ true);
+
+        await().pollInterval(Duration.ofMillis(10))
+                .during(Duration.ofMillis(WAIT_MILLIS * 3 / 2))
+                .until(() -> step() && !replies.isDone());
+        permits.release(LOCAL_COMMANDS);
+
+        assertThat(replies.join()).containsExactly(Reply.Status.OK);
+    }
+
+    @Test
+    void endsWithoutAResultOnceTheNodeStalls() {
+        assertThat(post(/* overtime= */ true).join()).isEmpty();
+    }
+
+    @Test
+    void endsInTimeForAClientOfAnEarlierRelease() {
+        CompletableFuture<List<Reply.Status>> replies = post(/* overtime= */ false);
+
+        await().pollInterval(Duration.ofMillis(20)).until(() -> step() && replies.isDone());
+
+        assertThat(replies.join()).isEmpty();
+    }
+
+    private boolean step() {
+        permits.release();
+        return true;
+    }
+
+    private CompletableFuture<List<Reply.Status>> post(boolean overtime) {
+        Item item = new Item(Item.Kind.SESSION, 0, 0, new SessionRequest.KeepAlive(1, 0).encode());
+        byte[] batch = new Batch("queue", WAIT_MILLIS, 0, List.of(item)).encode();
+        return CompletableFuture.supplyAsync(() -> statusesOf(batch, overtime));
+    }
+
+    private List<Reply.Status> statusesOf(byte[] batch, boolean overtime) {
+        try {
+            HttpURLConnection connection = (HttpURLConnection)
+                    URI.create(endpoint.uri() + Batch.PATH).toURL().openConnection();
+            if (overtime) {
+                connection.setRequestProperty(Batch.OVERTIME_HEADER, "commands");
+            }
+            connection.setDoOutput(true);
+            connection.getOutputStream().write(batch);
+            try (InputStream in = connection.getInputStream()) {
+                return new ReplyDecoder()
+                        .accept(ByteBuffer.wrap(in.readAllBytes())).stream()
+                                .map(Reply::status)
+                                .filter(status -> status != Reply.Status.DIRECTORY)
+                                .toList();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
