@@ -65,7 +65,7 @@ public final class WorldScheduler implements AgentScheduler {
      * Blocks the calling agent in the middle of its cycle, while time passes and all other agents run. Returns at once if the cycle may not
      * sleep, or if the agent is being stopped, which takes no virtual time.
      */
-    void sleep(long nanos) {
+    public void sleep(long nanos) {
         for (AgentRunner runner : agents) {
             Fiber fiber = runner.fiber;
             if (fiber != null && fiber.isCurrentThread() && !runner.stopped) {

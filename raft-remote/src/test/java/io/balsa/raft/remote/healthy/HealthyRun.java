@@ -1,0 +1,196 @@
+package io.balsa.raft.remote.healthy;
+
+import static io.balsa.raft.remote.healthy.Cluster.MAIN_GROUP;
+import static io.balsa.raft.remote.healthy.Workload.MILLI;
+import static io.balsa.raft.remote.healthy.Workload.SECOND;
+
+import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.remote.healthy.Workload.Administration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Runs one seed's {@link Workload} on a {@link Cluster} without faults, and compares the outcome with a {@link PlainQueue}. */
+final class HealthyRun {
+
+    enum Rule {
+        /**
+         * No request fails that the plain queue completes within its caller's timeout. A change of the leader fails the requests of
+         * local callers, which do not repeat them. {@link #ELECTIONS} and {@link #ORDER} judge those failures.
+         */
+        FAILURES,
+        /**
+         * No request takes longer than twice the plain queue's time, plus {@link #allowanceNanos}. Later requests cannot always be kept
+         * from delaying it: a transaction ends with its last command, queries take turns with commands, and a busy group serves remote clients
+         * in turn. The plain queue's time is therefore that of its slowest call while the request waits.
+         */
+        LATENCY,
+        /**
+         * An activation or the leader's removal takes effect after the commands that were proposed before it. This cannot hold for
+         * a command that has not reached the leader, such as one that waits in a remote client.
+         */
+        ORDER,
+        /** No election occurs that the workload did not ask for, unless clients have already waited for seconds. */
+        ELECTIONS,
+        /** Some node is ready, except while a single call of the state machine outlasts {@code silenceThreshold}. */
+        READINESS
+    }
+
+    /**
+     * What the plain queue does not pay for: replication, a window that opens over several round trips, and a refused remote client's
+     * backoff of up to 256 ms. A read also waits for the window, which is worth 250 ms.
+     */
+    private static final long REPLICATION_NANOS = SECOND;
+
+    /**
+     * No queue can interrupt a call, so a request that finds the plain queue idle may just miss its turn in the cluster. That can happen on
+     * the leader, again on the follower that has forwarded it, and once more while the leader learns of a new cost.
+     */
+    private static final int MISSED_TURNS = 3;
+
+    private static final long FORWARDING_NANOS = 50 * MILLI;
+    private static final long SUFFERING_NANOS = 2 * SECOND;
+    private static final long MAX_RUN_NANOS = 300 * SECOND;
+
+    private final Workload workload;
+    private final Cluster cluster;
+    private final Traffic traffic;
+    private final Map<Rule, String> violations = new EnumMap<>(Rule.class);
+    private final List<Long> termStartsNanos = new ArrayList<>();
+    private long term;
+    private long unreadySinceNanos = -1;
+    private long longestUnreadyNanos;
+
+    HealthyRun(long seed) {
+        workload = Workload.of(seed);
+        cluster = new Cluster(workload);
+        traffic = new Traffic(cluster);
+    }
+
+    /** Returns the first violation of each of these rules. */
+    List<String> run(Set<Rule> rules) {
+        try {
+            cluster.start();
+            traffic.connect();
+            cluster.resetTime();
+            term = cluster.term(MAIN_GROUP);
+            traffic.start();
+            cluster.advanceUntil(MAX_RUN_NANOS, this::observeUntilEnd);
+            cluster.advanceUntil(2 * SECOND, () -> false); // for an election that has begun
+            cluster.advanceUntil(MAX_RUN_NANOS, cluster::isIdle);
+            judge(new PlainQueue(workload, cluster.requests));
+        } finally {
+            cluster.world.end();
+        }
+        return violations.entrySet().stream()
+                .filter(violation -> rules.contains(violation.getKey()))
+                .map(violation -> violation + "; " + traffic + ", " + workload)
+                .toList();
+    }
+
+    long hash() {
+        return cluster.world.hash();
+    }
+
+    private boolean observeUntilEnd() {
+        if (cluster.term(MAIN_GROUP) > term) {
+            term = cluster.term(MAIN_GROUP);
+            termStartsNanos.add(cluster.nowNanos());
+        }
+        if (cluster.servers.stream()
+                .anyMatch(server -> server.node(MAIN_GROUP).health().ready())) {
+            unreadySinceNanos = -1;
+        } else {
+            unreadySinceNanos = unreadySinceNanos < 0 ? cluster.nowNanos() : unreadySinceNanos;
+            longestUnreadyNanos = Math.max(longestUnreadyNanos, cluster.nowNanos() - unreadySinceNanos);
+        }
+        return traffic.hasEnded();
+    }
+
+    private void judge(PlainQueue plain) {
+        for (Request request : cluster.requests) {
+            long plainNanos = plain.nanosOf(request);
+            long nanos = (request.hasEnded() ? request.endedNanos : cluster.nowNanos()) - request.sentNanos;
+            if (request.failure != null && !mayFail(request, plainNanos)) {
+                report(Rule.FAILURES, request + " failed after " + against(nanos, plainNanos) + ": " + request.failure);
+            }
+            long overNanos = nanos - allowanceNanos(plain);
+            if (overNanos > 2 * plainNanos && overNanos > 2 * plain.longestNanosDuring(request, nanos)) {
+                report(Rule.LATENCY, request + " took " + against(nanos, plainNanos));
+            }
+        }
+        judgeOrder();
+        judgeElections();
+        long silenceNanos = cluster.config.silenceThreshold().toNanos();
+        if (longestUnreadyNanos > Math.max(0, plain.longestStallNanos() - silenceNanos) + REPLICATION_NANOS) {
+            report(Rule.READINESS, "no node was ready for " + longestUnreadyNanos / MILLI + " ms");
+        }
+    }
+
+    private static long allowanceNanos(PlainQueue plain) {
+        return REPLICATION_NANOS + MISSED_TURNS * plain.longestStallNanos();
+    }
+
+    private boolean mayFail(Request request, long plainNanos) {
+        if (isRemote(request)) {
+            return plainNanos > Traffic.REMOTE_TIMEOUT_NANOS;
+        }
+        return cluster.term(request.group) > request.firstTerm
+                && (request.failure instanceof NotLeaderException
+                        || request.failure instanceof OutcomeUnknownException
+                        || (request.failure instanceof ProposalRefusedException refused
+                                && refused.reason() == ProposalRefusedException.Reason.TRANSFER_IN_PROGRESS));
+    }
+
+    private boolean isRemote(Request request) {
+        return request.kind == Request.Kind.COMMAND
+                && request.group == MAIN_GROUP
+                && workload.route().isRemote();
+    }
+
+    private void judgeOrder() {
+        Request change = traffic.administration();
+        boolean ordered = workload.administration() == Administration.ACTIVATION
+                || workload.administration() == Administration.REMOVE_LEADER;
+        if (!ordered || change.failure != null || workload.route().isRemote()) {
+            return;
+        }
+        boolean forwarded = workload.route().forwards();
+        for (Request request : cluster.requests.subList(0, change.id)) {
+            boolean precedes = request.kind == Request.Kind.COMMAND
+                    && request.group == MAIN_GROUP
+                    && request.firstTerm == change.firstTerm
+                    && request.sentNanos <= change.sentNanos - (forwarded ? FORWARDING_NANOS : 0);
+            // A follower gives up its forwarded commands when the leader changes, although they are applied.
+            if (precedes && (request.level != 1 || (request.failure != null && !forwarded))) {
+                report(
+                        Rule.ORDER,
+                        request + " was overtaken by " + change + " level " + request.level + ", " + request.failure);
+            }
+        }
+    }
+
+    private void judgeElections() {
+        int asked = workload.administration() == Administration.REMOVE_LEADER ? 1 : 0;
+        List<Long> unprovoked = termStartsNanos.stream()
+                .filter(nanos -> cluster.requests.stream()
+                        .noneMatch(request -> request.group == MAIN_GROUP
+                                && Math.min(nanos, request.endedNanos) - request.sentNanos >= SUFFERING_NANOS))
+                .toList();
+        if (unprovoked.size() > asked) {
+            report(Rule.ELECTIONS, "terms began at " + unprovoked + " ns, before any client had waited for long");
+        }
+    }
+
+    private static String against(long nanos, long plainNanos) {
+        return nanos / MILLI + " ms, against the plain queue's " + plainNanos / MILLI;
+    }
+
+    private void report(Rule rule, String violation) {
+        violations.putIfAbsent(rule, violation);
+    }
+}

@@ -1,0 +1,51 @@
+package io.balsa.raft.remote.healthy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.remote.healthy.HealthyRun.Rule;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Without faults, a cluster serves random workloads about as well as a plain queue. {@code scripts/soak healthy} tries fresh seeds. */
+class HealthyWorkloadsTest {
+
+    /** A slow leader still transfers its leadership early, and load can still make all nodes unready. */
+    private static final Set<Rule> RULES = EnumSet.of(Rule.FAILURES, Rule.LATENCY, Rule.ORDER);
+
+    @Test
+    void aSeedPassesAndRepeatsExactly() {
+        HealthyRun first = new HealthyRun(16);
+        HealthyRun second = new HealthyRun(16);
+
+        assertThat(first.run(RULES)).isEmpty();
+        assertThat(second.run(RULES)).isEmpty();
+        assertThat(second.hash()).isEqualTo(first.hash());
+    }
+
+    /** Each of these seeds fails with one of the mutants that name this test. */
+    @Test
+    @Tag("long")
+    void fixedSeedsPass() {
+        assertThat(violations(LongStream.of(1, 7))).isEmpty();
+    }
+
+    @Test
+    @Tag("soak")
+    void manySeedsPass() {
+        long from = Long.getLong("healthy.from", 1);
+
+        assertThat(violations(LongStream.range(from, from + Long.getLong("healthy.seeds", 200))))
+                .isEmpty();
+    }
+
+    private static List<String> violations(LongStream seeds) {
+        return seeds.mapToObj(HealthyRun::new)
+                .flatMap(run -> run.run(RULES).stream())
+                .limit(10)
+                .toList();
+    }
+}

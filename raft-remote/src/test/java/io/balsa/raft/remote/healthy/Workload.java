@@ -1,0 +1,168 @@
+package io.balsa.raft.remote.healthy;
+
+import io.balsa.raft.testkit.Draws;
+import java.util.List;
+
+/**
+ * What a seed asks of a healthy cluster. The work that is outstanding at any time takes a plain queue well under a remote client's timeout.
+ *
+ * @param commandNanos the cost of an ordinary command
+ * @param commitNanos the highest fixed cost of a transaction or batch
+ * @param queryNanos the cost of the queries that two readers repeat; 0 if there are no readers
+ * @param slowGroups how many other groups of the hosts run one command of {@code slowNanos} after another
+ * @param clients the number of remote clients that the callers share, if they are remote
+ */
+record Workload(
+        long seed,
+        boolean hosted,
+        Engine engine,
+        Cost cost,
+        long commandNanos,
+        Commit commit,
+        long commitNanos,
+        long queryNanos,
+        int slowGroups,
+        long slowNanos,
+        Callers callers,
+        Route route,
+        int clients,
+        Administration administration,
+        long durationNanos) {
+
+    static final long MILLI = 1_000_000;
+    static final long SECOND = 1000 * MILLI;
+
+    /** The default of a host with up to eight processors. */
+    static final int APPLY_THREADS = 4;
+
+    /** Bounds the time that a run takes to simulate. */
+    static final int MAX_COMMANDS = 3000;
+
+    private static final int BURST_FACTOR = 100;
+    private static final int LEADER_FACTOR = 3;
+    private static final long MAX_OUTSTANDING_NANOS = 10 * SECOND;
+
+    enum Engine {
+        PLAIN,
+        /** Pays its fixed cost inside {@code applyAll}. */
+        BATCH,
+        DATABASE
+    }
+
+    enum Cost {
+        CONSTANT,
+        RARE_LONG,
+        CHEAP_THEN_EXPENSIVE,
+        HIGHER_ON_LEADER
+    }
+
+    enum Commit {
+        EVEN,
+        UNEVEN,
+        /** A twentieth of the cost for the first quarter of the run, as before a backup. */
+        SLOWS_DOWN
+    }
+
+    enum Callers {
+        BULK_LOAD,
+        WAITING,
+        INDEPENDENT
+    }
+
+    enum Route {
+        LOCAL,
+        FORWARDED,
+        REMOTE,
+        /** Remote, to nodes that forward. */
+        REMOTE_FORWARDED;
+
+        boolean isRemote() {
+            return this == REMOTE || this == REMOTE_FORWARDED;
+        }
+
+        boolean forwards() {
+            return this == FORWARDED || this == REMOTE_FORWARDED;
+        }
+    }
+
+    enum Administration {
+        NONE,
+        SNAPSHOT,
+        ACTIVATION,
+        ADD_VOTER,
+        REPLACE_FOLLOWER,
+        REMOVE_LEADER
+    }
+
+    static Workload of(long seed) {
+        Draws draws = Draws.stream(seed, "workload");
+        boolean hosted = draws.chance(0.4);
+        Route route = pick(draws, Route.values());
+        // The commands of a remote client belong to a session, and so never reach applyAll.
+        Engine engine = pick(draws, route.isRemote() ? new Engine[] {Engine.PLAIN, Engine.DATABASE} : Engine.values());
+        return new Workload(
+                seed,
+                hosted,
+                engine,
+                pick(draws, Cost.values()),
+                draws.logUniform(MILLI / 20, 60 * MILLI),
+                pick(draws, Commit.values()),
+                engine == Engine.PLAIN ? 0 : draws.logUniform(5 * MILLI, 500 * MILLI),
+                draws.chance(0.25) ? draws.between(100 * MILLI, 1200 * MILLI) : 0,
+                hosted && draws.chance(0.6) ? (int) draws.between(APPLY_THREADS + 1, 3 * APPLY_THREADS) : 0,
+                draws.between(50 * MILLI, 300 * MILLI),
+                pick(draws, Callers.values()),
+                route,
+                draws.nextBoolean() ? Integer.MAX_VALUE : (int) draws.logUniform(1, 10),
+                pick(draws, Administration.values()),
+                draws.between(8 * SECOND, 20 * SECOND));
+    }
+
+    private static <T> T pick(Draws draws, T[] choices) {
+        return List.of(choices).get(draws.nextInt(choices.length));
+    }
+
+    /** What the n-th of about this many commands costs a follower. */
+    long nanosOf(int number, int commands) {
+        Draws draws = Draws.of(seed, 1, 0, number);
+        return switch (cost) {
+            case CONSTANT -> commandNanos;
+            case RARE_LONG ->
+                draws.chance(2.0 / (commands + 10)) ? draws.logUniform(SECOND / 5, 7 * SECOND) : commandNanos;
+            case CHEAP_THEN_EXPENSIVE -> number < commands / 2 ? commandNanos / BURST_FACTOR : commandNanos;
+            case HIGHER_ON_LEADER -> commandNanos / LEADER_FACTOR;
+        };
+    }
+
+    int leaderFactor() {
+        return cost == Cost.HIGHER_ON_LEADER ? LEADER_FACTOR : 1;
+    }
+
+    /** What a commit costs that begins this long after the callers. It is equal on all nodes. */
+    long commitNanosAt(long nanos) {
+        return switch (commit) {
+            case EVEN -> commitNanos;
+            case UNEVEN -> Draws.of(seed, 2, 0, nanos / (100 * MILLI)).chance(0.3) ? commitNanos : commitNanos / 10;
+            case SLOWS_DOWN -> nanos < durationNanos / 4 ? commitNanos / 20 : commitNanos;
+        };
+    }
+
+    /** About how long each further command keeps a saturated group busy. */
+    long nanosPerCommand() {
+        return (long) (commandNanos / share());
+    }
+
+    /** About the share of the time that queries and other groups leave to a saturated group's commands. */
+    double share() {
+        double turnNanos = Math.max(commandNanos, PlainQueue.TURN_NANOS);
+        double othersNanos = (double) slowGroups * slowNanos / APPLY_THREADS;
+        double roundNanos = slowGroups == 0 ? turnNanos : turnNanos + commitNanos + othersNanos;
+        double queriesNanos = queryNanos == 0 ? 0 : slowGroups == 0 ? roundNanos : queryNanos + othersNanos;
+        return turnNanos / (roundNanos + queriesNanos);
+    }
+
+    /** The most commands that callers may have outstanding. */
+    int maxOutstanding() {
+        return (int) Math.max(1, Math.min(MAX_COMMANDS, MAX_OUTSTANDING_NANOS / nanosPerCommand()));
+    }
+}
