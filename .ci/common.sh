@@ -83,7 +83,7 @@ baselines() {
     awk 'NF && !/^#/ { print $1 }' .ci/baselines
 }
 
-# Prints the Maven option that gives the compatibility tests the trees that ".ci/compatibility baselines" builds.
+# Prints the Maven option that gives the compatibility tests the tree of every release, whether it is built or not.
 baselines_option() {
     local commit trees=
     for commit in $(baselines); do

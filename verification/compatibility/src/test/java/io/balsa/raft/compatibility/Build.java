@@ -32,37 +32,47 @@ record Build(String name, String classPath, int libraryLevel) {
     /** The level of the fourth release, which introduced revoked leases and the record of the bootstrap window. */
     static final int FOURTH_LEVEL = 4;
 
-    /** The releases that have hosts, databases and remote clients, oldest first. The first release has none. */
+    /** The level of the fifth release, which introduced failed commands, hash epochs and term starts. */
+    static final int FIFTH_LEVEL = 5;
+
+    /**
+     * The releases that have hosts, databases and remote clients, oldest first. The first release has none. CI builds only the
+     * last of them, so a test that needs another must be tagged {@code soak}.
+     */
     static List<Build> releases() throws IOException {
-        String trees = Objects.requireNonNull(System.getProperty("baselines"), "no baselines: run .ci/compatibility");
+        List<Path> trees = trees();
         List<Build> releases = new ArrayList<>();
-        for (String tree : trees.split(File.pathSeparator, -1)) {
-            if (Files.isDirectory(Path.of(tree, "raft-remote"))) {
-                String jars = Files.readString(Path.of(tree, "classpath")).strip();
-                String drivers =
-                        Path.of("target", "test-classes").toAbsolutePath().toString();
-                String name = Path.of(tree).getFileName().toString();
-                releases.add(new Build(name, drivers + File.pathSeparator + jars, libraryLevelOf(jars)));
-            }
+        for (Path tree : trees.subList(1, trees.size())) {
+            releases.add(of(tree));
         }
         assertThat(releases).as("releases in %s", trees).isNotEmpty();
         return releases;
     }
 
     static Build latestRelease() throws IOException {
-        List<Build> releases = releases();
-        return releases.get(releases.size() - 1);
+        List<Path> trees = trees();
+        return of(trees.get(trees.size() - 1));
     }
 
     static Build secondRelease() throws IOException {
-        return releases().get(0);
+        return of(trees().get(1));
+    }
+
+    static Build thirdRelease() throws IOException {
+        return of(trees().get(2));
+    }
+
+    /** The {@link #releases} before the latest. */
+    static List<Build> earlierReleases() throws IOException {
+        List<Build> releases = releases();
+        return releases.subList(0, releases.size() - 1);
     }
 
     static List<Build> sinceThirdRelease() throws IOException {
         return releases().stream().filter(Build::hasThirdRelease).toList();
     }
 
-    /** The releases between the second and the latest. Only the soak runs their processes. */
+    /** The releases between the second and the latest. */
     static List<Build> middleReleases() throws IOException {
         List<Build> releases = releases();
         return releases.subList(1, releases.size() - 1);
@@ -99,9 +109,34 @@ record Build(String name, String classPath, int libraryLevel) {
                 .toList());
     }
 
+    static List<Arguments> pairsWithLatestRelease() throws IOException {
+        return pairsWith(List.of(latestRelease()));
+    }
+
+    /** The {@link #pairsSinceFourthRelease} without those of the latest release. */
+    static List<Arguments> earlierPairsSinceFourthRelease() throws IOException {
+        return pairsWith(earlierReleases().stream()
+                .filter(release -> release.libraryLevel >= FOURTH_LEVEL)
+                .toList());
+    }
+
     /** Whether this is the third release or a later version. */
     boolean hasThirdRelease() {
         return libraryLevel >= THIRD_LEVEL;
+    }
+
+    private static List<Path> trees() {
+        String trees = Objects.requireNonNull(System.getProperty("baselines"), "no baselines: run .ci/compatibility");
+        return Stream.of(trees.split(File.pathSeparator, -1)).map(Path::of).toList();
+    }
+
+    private static Build of(Path tree) throws IOException {
+        assertThat(tree.resolve("built"))
+                .as("a built release; CI builds only the first and the latest, and '.ci/compatibility baselines' all")
+                .exists();
+        String jars = Files.readString(tree.resolve("classpath")).strip();
+        String drivers = Path.of("target", "test-classes").toAbsolutePath().toString();
+        return new Build(tree.getFileName().toString(), drivers + File.pathSeparator + jars, libraryLevelOf(jars));
     }
 
     private static int libraryLevelOf(String classPath) throws IOException {

@@ -25,9 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @DisplayName("Given a typed service of a release, this build")
 class CodecIT {
 
-    /** The second release has another value format than the later ones. */
     static List<Build> inCi() throws IOException {
-        return List.of(Build.secondRelease(), Build.latestRelease());
+        return List.of(Build.latestRelease());
     }
 
     @ParameterizedTest
@@ -101,11 +100,12 @@ class CodecIT {
         }
     }
 
+    /** The second release has another value format than the later ones. */
     @ParameterizedTest
-    @MethodSource("io.balsa.raft.compatibility.Build#middleReleases")
+    @MethodSource("io.balsa.raft.compatibility.Build#earlierReleases")
     @Tag("soak")
-    @DisplayName("does all that for the releases in between too")
-    void continuesWithMiddleReleases(Build release, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+    @DisplayName("does all that for the earlier releases too")
+    void continuesWithEarlierReleases(Build release, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
             throws IOException {
         exchangesLogsAndSnapshots(release, directory.resolve("exchanged"));
         findsStoredKeys(release, directory.resolve("found"));
@@ -113,16 +113,16 @@ class CodecIT {
     }
 
     @Test
-    @DisplayName("stores the same keys as the second release in a new cluster whose third member has not started")
+    @DisplayName("stores the same keys as the latest release in a new cluster whose third member has not started")
     void agreesInAMixedBootstrap(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
-        agreesWith(Build.secondRelease(), directory);
+        agreesWith(Build.latestRelease(), directory);
     }
 
     @ParameterizedTest
-    @MethodSource("io.balsa.raft.compatibility.Build#sinceThirdRelease")
+    @MethodSource("io.balsa.raft.compatibility.Build#earlierReleases")
     @Tag("soak")
-    @DisplayName("does so beside the later releases")
-    void agreesWithLaterReleases(Build release, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+    @DisplayName("does so beside the earlier releases")
+    void agreesWithEarlierReleases(Build release, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
             throws IOException {
         agreesWith(release, directory);
     }
@@ -130,21 +130,35 @@ class CodecIT {
     @Test
     @DisplayName("runs a program of the second release on a new cluster, although its values change their classes")
     void runsAReleasedProgram(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
-        for (Build build : List.of(Build.secondRelease(), CURRENT)) {
-            Path home = directory.resolve(build.name());
-            try (Program store = new Program(build, home, DocumentStore.class, List.of(home.toString()))) {
-                store.awaitOk();
-            }
-        }
+        run(CURRENT, DocumentStore.class, directory);
     }
 
     @Test
-    @DisplayName("takes snapshots of a large state with object ids, as the third release did")
+    @Tag("soak")
+    @DisplayName("is tested with a program that the second release does run")
+    void theSecondReleaseRunsThatProgram(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
+        run(Build.secondRelease(), DocumentStore.class, directory);
+    }
+
+    @Test
+    @DisplayName("takes snapshots of a large state with object ids, as the latest release does")
     void snapshotsObjectIds(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
-        for (Build build : List.of(Build.sinceThirdRelease().get(0), CURRENT)) {
-            try (Program shop = new Program(build, directory, Shop.class, List.of(directory.toString()))) {
-                shop.awaitOk();
-            }
+        run(Build.latestRelease(), Shop.class, directory);
+        run(CURRENT, Shop.class, directory);
+    }
+
+    @Test
+    @Tag("soak")
+    @DisplayName("does so after the third release too")
+    void snapshotsObjectIdsOfTheThirdRelease(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+            throws IOException {
+        run(Build.thirdRelease(), Shop.class, directory);
+        run(CURRENT, Shop.class, directory);
+    }
+
+    private static void run(Build build, Class<?> main, Path directory) throws IOException {
+        try (Program program = new Program(build, directory, main, List.of(directory.toString()))) {
+            program.awaitOk();
         }
     }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A release that does not know the commit record leaves it in the directory, where it becomes stale. */
+/** The releases before the fifth leave the commit record in the directory, where it becomes stale. The others read and write it. */
 @Tag("compatibility")
 @DisplayName("A server that is upgraded, rolled back, forced there and upgraded again")
 class CommitRecordIT {

@@ -63,11 +63,19 @@ class CoordinationDataIT {
     }
 
     @ParameterizedTest(name = "revoked by {0}, read by {1}")
-    @MethodSource("io.balsa.raft.compatibility.Build#pairsSinceFourthRelease")
-    @DisplayName("shares the revoked leases of library level 4 with it, in a snapshot and in the log")
+    @MethodSource("io.balsa.raft.compatibility.Build#earlierPairsSinceFourthRelease")
+    @Tag("soak")
+    @DisplayName("shares revoked leases with the earlier releases too")
+    void sharesRevokedLeasesWithEarlierReleases(Build writer, Build reader) throws IOException {
+        sharesRevokedLeases(writer, reader);
+    }
+
+    @ParameterizedTest(name = "revoked by {0}, read by {1}")
+    @MethodSource("io.balsa.raft.compatibility.Build#pairsWithLatestRelease")
+    @DisplayName("shares revoked leases with it, in a snapshot and in the log")
     void sharesRevokedLeases(Build writer, Build reader) throws IOException {
         cluster = new MixedCluster(Server.Kind.MEMORY_NODE, CoordinationServer.class, 1, directory);
-        // A new cluster of this build would start at a higher level.
+        // A new cluster of this build may start at a higher level.
         cluster.bootstrap(writer.equals(CURRENT) ? reader : writer, List.of());
         if (writer.equals(CURRENT)) {
             cluster.kill(1);

@@ -31,6 +31,7 @@ class RocksTuningIT {
     }
 
     @Test
+    @Tag("soak")
     @DisplayName("continues with the release's data, and takes snapshots once files in other paths are moved")
     void continuesWithTheReleasesData() throws IOException {
         run(Build.secondRelease(), 0, false);

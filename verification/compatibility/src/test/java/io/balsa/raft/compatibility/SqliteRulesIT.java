@@ -64,14 +64,20 @@ class SqliteRulesIT {
         servers.values().forEach(Program::close);
     }
 
-    static List<Build> secondReleaseAndCurrent() throws IOException {
-        return List.of(Build.secondRelease(), CURRENT);
+    @Test
+    @DisplayName("a deterministic program of the second release runs on a new cluster")
+    void releasedProgramRuns() throws IOException {
+        runReleasedProgram(CURRENT);
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("secondReleaseAndCurrent")
-    @DisplayName("a deterministic program of the second release runs on a new cluster")
-    void releasedProgramRuns(Build build) throws IOException {
+    @Test
+    @Tag("soak")
+    @DisplayName("the second release does run that program")
+    void theSecondReleaseRunsThatProgram() throws IOException {
+        runReleasedProgram(Build.secondRelease());
+    }
+
+    private void runReleasedProgram(Build build) throws IOException {
         setup = Setup.HARMLESS;
         peers = LocalCluster.freeAddresses(1);
         start(1, build);
@@ -86,34 +92,45 @@ class SqliteRulesIT {
     }
 
     @ParameterizedTest(name = "written by {0}, replayed by {1}")
-    @MethodSource("io.balsa.raft.compatibility.Build#pairsSinceFourthRelease")
-    @DisplayName("a release and this build accept and refuse the same commands at library level 4")
-    void versionsAgreeAtLevelFour(Build writer, Build reader) throws IOException {
+    @MethodSource("io.balsa.raft.compatibility.Build#earlierPairsSinceFourthRelease")
+    @Tag("soak")
+    @DisplayName("the earlier releases from library level 4 on agree with this build too")
+    void earlierVersionsAgree(Build writer, Build reader) throws IOException {
+        versionsAgree(writer, reader);
+    }
+
+    @ParameterizedTest(name = "written by {0}, replayed by {1}")
+    @MethodSource("io.balsa.raft.compatibility.Build#pairsWithLatestRelease")
+    @DisplayName("a release and this build accept and refuse the same commands at the release's library level")
+    void versionsAgree(Build writer, Build reader) throws IOException {
+        Build release = writer.equals(CURRENT) ? reader : writer;
+        String predecessors = release.libraryLevel() < Build.FIFTH_LEVEL ? "0,0,0" : "0,1,2";
         setup = Setup.PLAIN;
         peers = LocalCluster.freeAddresses(1);
-        // A new cluster of this build would start at a higher level.
-        start(1, writer.equals(CURRENT) ? reader : writer);
-        servers.get(1).run("activate", "4", "1");
+        // A new cluster of this build may start at a higher level.
+        start(1, release);
+        servers.get(1).run("activate", Integer.toString(release.libraryLevel()), "1");
         if (writer.equals(CURRENT)) {
             restartWithoutDatabase(1, writer);
         }
         proposeWhatLevelFourChanges();
         propose(CHAIN);
         expect(NUMBERS, "2 3 failed=2");
-        expect(PREDECESSORS, "0,0,0");
+        expect(PREDECESSORS, predecessors);
 
         restartWithoutDatabase(1, reader);
 
         expect(NUMBERS, "2 3 failed=2");
-        expect(PREDECESSORS, "0,0,0");
+        expect(PREDECESSORS, predecessors);
     }
 
     @Test
+    @Tag("soak")
     @DisplayName("an AUTOINCREMENT table gets the rows of the third release again at library level 5")
     void levelFiveStoresWhatTheThirdReleaseDid() throws IOException {
         setup = Setup.PLAIN;
         peers = LocalCluster.freeAddresses(1);
-        start(1, Build.sinceThirdRelease().get(0));
+        start(1, Build.thirdRelease());
         propose(CHAIN);
         expect(PREDECESSORS, "0,1,2");
         restartWithoutDatabase(1, CURRENT);
@@ -135,7 +152,7 @@ class SqliteRulesIT {
     void strictNodesAgree() throws IOException {
         setup = Setup.PLAIN;
         peers = LocalCluster.freeAddresses(3);
-        start(3, Build.sinceThirdRelease().get(0));
+        start(3, Build.thirdRelease());
         start(1, CURRENT);
         start(2, CURRENT);
         servers.get(1).run("await-strict");

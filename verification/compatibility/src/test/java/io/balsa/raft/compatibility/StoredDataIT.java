@@ -44,7 +44,6 @@ class StoredDataIT {
      */
     static List<Arguments> inCi() throws IOException {
         return List.of(
-                arguments(Build.secondRelease(), Server.Kind.HOST),
                 arguments(Build.latestRelease(), Server.Kind.HOST),
                 arguments(Build.latestRelease(), Server.Kind.SQLITE_NODE));
     }

@@ -37,10 +37,6 @@ class WatchIT {
     @AutoClose
     private MixedCluster cluster;
 
-    static List<Arguments> inCi() throws IOException {
-        return Build.pairsWith(List.of(Build.latestRelease()));
-    }
-
     static List<Arguments> inSoak() throws IOException {
         return Build.pairsWith(Build.middleReleases());
     }
@@ -54,7 +50,7 @@ class WatchIT {
     }
 
     @ParameterizedTest(name = "client {0}, server {1}")
-    @MethodSource("inCi")
+    @MethodSource("io.balsa.raft.compatibility.Build#pairsWithLatestRelease")
     @DisplayName("reports a change, and waits at the endpoint while there is none")
     void waitsAtTheEndpoint(Build client, Build server) throws IOException {
         bootstrap(server);

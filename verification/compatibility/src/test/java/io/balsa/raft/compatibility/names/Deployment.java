@@ -1,10 +1,13 @@
 package io.balsa.raft.compatibility.names;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.compatibility.driver.Client;
 import io.balsa.raft.compatibility.driver.CoordinationServer;
+import io.balsa.raft.compatibility.driver.FailingCounters;
 import io.balsa.raft.compatibility.driver.Server;
 import io.balsa.raft.coordination.Coordinator;
 import io.balsa.raft.coordination.Lease;
@@ -34,8 +37,8 @@ final class Deployment {
     /**
      * {@code kv2} and {@code kv3} wait to join {@code kv1}. The {@code managed} servers form a self-managed cluster, and
      * {@code waiting} cannot form one. Each {@code explicit} server awaits its own bootstrap, and the {@code window} servers
-     * bootstrap without their third voter. {@code coordination} is a host whose {@code $lease} has a key and a lock. Nothing
-     * listens at {@code absent}.
+     * bootstrap without their third voter. {@code coordination} is a host whose {@code $lease} has a key and a lock.
+     * {@code poisoned} is a host whose group 0 has stopped at a command. Nothing listens at {@code absent}.
      */
     private static final List<String> SERVERS = List.of(
             "kv1",
@@ -54,6 +57,7 @@ final class Deployment {
             "window1",
             "window2",
             "coordination",
+            "poisoned",
             "absent");
 
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)");
@@ -90,6 +94,7 @@ final class Deployment {
                         directory.resolve("coordination"), uri("coordination"), uri("coordination_peer"))
                 .host();
         takeLease();
+        poison();
         node = new Server(
                 Server.Kind.MEMORY_NODE, 1, directory.resolve("node"), uri("node"), List.of(uri("node_peer")));
         List<URI> peers = List.of(uri("host1_peer"), uri("host2_peer"), uri("host3_peer"));
@@ -108,6 +113,14 @@ final class Deployment {
         String listed = balsa("lease list --json --cluster $coordination");
         variables.put(
                 "lease", JsonFields.MAPPER.readTree(listed).required("lease").asString());
+    }
+
+    private void poison() {
+        RaftHost host = FailingCounters.host(directory.resolve("poisoned"), uri("poisoned"), uri("poisoned_peer"))
+                .host();
+        balsa("group create 0 --hosts 1=$poisoned_peer --cluster $poisoned");
+        balsa("upgrade --cluster $poisoned");
+        var unused = host.group(0).propose(FailingCounters.POISON.getBytes(UTF_8));
     }
 
     private String balsa(String line) {
