@@ -26,11 +26,11 @@ class HealthyWorkloadsTest {
         assertThat(second.hash()).isEqualTo(first.hash());
     }
 
-    /** Each of these seeds fails with one of the mutants that name this test. */
+    /** Each mutant that names this test fails one of these seeds. */
     @Test
     @Tag("long")
     void fixedSeedsPass() {
-        assertThat(violations(LongStream.of(1, 7))).isEmpty();
+        assertThat(violations(LongStream.of(7, 9, 83))).isEmpty();
     }
 
     @Test

@@ -22,7 +22,6 @@ public final class SimulatedEndpoints {
 
     private static final Caller CALLER = new Caller("client", Set.of(Right.values()), (name, right, group) -> true);
     private static final long MILLI = 1_000_000;
-    private static final long LONGEST_POLL_NANOS = 50 * MILLI;
 
     private record Endpoint(Dispatcher dispatcher, RouteShares shares) {}
 
@@ -94,7 +93,8 @@ public final class SimulatedEndpoints {
         private final Batch batch;
         private final Consumer<List<Reply>> onReplies;
         private final Consumer<Ending> onEnd;
-        private long deadlineNanos;
+        private RunningBatch running;
+        private boolean isWriteDue;
         private boolean ended;
 
         Exchange(Batch batch, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
@@ -105,28 +105,44 @@ public final class SimulatedEndpoints {
 
         void arrive(Endpoint endpoint, int bytes) {
             RouteShares.Ticket ticket = endpoint.shares.open(batch.items(), bytes);
-            RunningBatch running =
-                    endpoint.dispatcher.start(batch, CALLER, BatchRoute.within(ticket, endpoint.dispatcher));
+            Dispatcher.Submitter submitter = BatchRoute.within(ticket, endpoint.dispatcher);
+            running = endpoint.dispatcher.start(batch, CALLER, (started, index, item, node, wakeups) -> {
+                started.beforeReply(index, reply -> writeSoon());
+                submitter.submit(started, index, item, node, wakeups);
+            });
             running.onClose(ticket::close);
-            deadlineNanos = world.nowNanos() + batch.waitMillis() * MILLI;
-            poll(running, MILLI);
+            writeSoon();
+            world.in(batch.waitMillis() * MILLI, this::expire);
         }
 
-        private void poll(RunningBatch running, long pollNanos) {
-            boolean expired = false;
-            if (world.nowNanos() >= deadlineNanos) {
-                expired = !running.expire(/* keepsCommands= */ true);
-                deadlineNanos += batch.waitMillis() * MILLI;
+        /** A lone reply leaves at once, which lets its client compete for the place that it has freed. */
+        private void writeSoon() {
+            if (!isWriteDue) {
+                isWriteDue = true;
+                long lingerNanos = batch.items().size() > 1 ? ReplyStream.LINGER_MILLIS * MILLI : MILLI / 5;
+                world.in(draws.between(MILLI / 10, lingerNanos), () -> write(/* last= */ false));
             }
+        }
+
+        private void expire() {
+            if (ended) {
+                running.close();
+            } else if (running.expire(/* keepsCommands= */ true)) {
+                world.in(batch.waitMillis() * MILLI, this::expire);
+            } else {
+                write(/* last= */ true);
+            }
+        }
+
+        private void write(boolean last) {
+            isWriteDue = false;
             List<Reply> replies = running.take();
             if (!ended && !replies.isEmpty()) {
                 onReplies.accept(replies);
             }
-            if (ended || expired || running.isFinished()) {
+            if (last || ended || running.isFinished()) {
                 running.close();
                 end(Ending.Kind.COMPLETE);
-            } else {
-                world.in(pollNanos, () -> poll(running, Math.min(2 * pollNanos, LONGEST_POLL_NANOS)));
             }
         }
 
