@@ -52,13 +52,13 @@ final class ApplyCost {
             addCall(commands, nanos);
         }
 
-        // Large and small batches often alternate, so a sample is averaged with the previous one.
-        // Its weight is its share of the window, by the old or the new cost.
-        double weight = Math.min(1, Math.max((double) nanos, commands * quickNanos) / targetNanos);
-        quickNanos = afresh
-                ? withoutCall(nanos) / commands
-                : (1 - weight) * quickNanos
-                        + weight * (withoutCall(nanos) + withoutCall(lastNanos)) / (commands + lastCommands);
+        // Large and small calls of applyAll often alternate, so such a sample is averaged with the previous one.
+        double sampleNanos = batches && !afresh
+                ? (withoutCall(nanos) + withoutCall(lastNanos)) / (commands + lastCommands)
+                : withoutCall(nanos) / commands;
+        // A sample's weight is its share of the window, by the old or the new cost.
+        double weight = afresh ? 1 : Math.min(1, Math.max((double) nanos, commands * quickNanos) / targetNanos);
+        quickNanos = (1 - weight) * quickNanos + weight * sampleNanos;
         lastCommands = commands;
         lastNanos = nanos;
 

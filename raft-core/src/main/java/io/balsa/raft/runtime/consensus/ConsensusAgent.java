@@ -311,8 +311,8 @@ public final class ConsensusAgent extends AbstractAgent {
             if (!mayWait && !(routed.isEmpty() && batching.isEmpty())) {
                 batching.release();
             }
-            if (upkeep.hasAdminRequests()) {
-                pacer.beforeAdminRequest();
+            if (upkeep.hasTransfer()) {
+                pacer.beforeTransfer();
             }
             append(routed, nowNanos);
         }

@@ -161,8 +161,8 @@ public final class Pacer implements Duty, ProposalFilter {
         return () -> queue.hasPassed(mark);
     }
 
-    /** An admin request may end the leadership, so this cycle releases the whole queue if it is short. */
-    void beforeAdminRequest() {
+    /** A transfer would fail the waiting commands, so this cycle releases the whole queue if it is short. */
+    void beforeTransfer() {
         flushing = true;
     }
 

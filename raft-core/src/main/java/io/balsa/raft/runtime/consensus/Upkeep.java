@@ -142,13 +142,14 @@ public final class Upkeep {
         return false;
     }
 
-    boolean hasAdminRequests() {
-        return !takenAdminRequests.isEmpty();
+    boolean hasTransfer() {
+        return !takenAdminRequests.isEmpty()
+                && takenAdminRequests.stream().anyMatch(AdminRequest.Transfer.class::isInstance);
     }
 
     /** Whether a request must follow all commands that were proposed so far, so that none may wait for a larger batch. */
     boolean releasesBatch() {
-        boolean releases = hasAdminRequests();
+        boolean releases = !takenAdminRequests.isEmpty();
         for (int i = 0; !releases && i < proposalFilters.length; i++) {
             releases = proposalFilters[i].releasesBatch();
         }

@@ -55,6 +55,15 @@ class ApplyPaceTest {
     }
 
     @Test
+    void theFirstExpensiveCommandAfterCheapOnesNarrowsTheWindow() {
+        apply(100, MILLI);
+
+        apply(1, 100 * MILLI);
+
+        assertThat(window()).isLessThan(10);
+    }
+
+    @Test
     void rareExpensiveCommandsCount() {
         for (int i = 0; i < 500; i++) {
             apply(1, i % 25 == 0 ? 250 * MILLI : 1000);

@@ -115,11 +115,12 @@ final class HealthyRun {
         for (Request request : cluster.requests) {
             long plainNanos = plain.nanosOf(request);
             long nanos = (request.hasEnded() ? request.endedNanos : cluster.nowNanos()) - request.sentNanos;
-            if (request.failure != null && !mayFail(request, plainNanos)) {
+            long elections = unaskedElectionsDuring(request, nanos);
+            if (request.failure != null && !mayFail(request, (1 + elections) * plainNanos)) {
                 report(Rule.FAILURES, request + " failed after " + against(nanos, plainNanos) + ": " + request.failure);
             }
             long overNanos = nanos - allowanceNanos(plain);
-            if (overNanos > 2 * plainNanos && overNanos > 2 * plain.longestNanosDuring(request, nanos)) {
+            if (overNanos > 2 * plainNanos && overNanos > (2 + elections) * plain.longestNanosDuring(request, nanos)) {
                 report(Rule.LATENCY, request + " took " + against(nanos, plainNanos));
             }
         }
@@ -129,6 +130,18 @@ final class HealthyRun {
         if (longestUnreadyNanos > Math.max(0, plain.longestStallNanos() - silenceNanos) + REPLICATION_NANOS) {
             report(Rule.READINESS, "no node was ready for " + longestUnreadyNanos / MILLI + " ms");
         }
+    }
+
+    /** A queue ends with its leader, so each election can cost a request the plain queue's time again. {@link Rule#ELECTIONS} limits them. */
+    private long unaskedElectionsDuring(Request request, long nanos) {
+        return termStartsNanos.stream()
+                .skip(askedElections())
+                .filter(start -> start >= request.sentNanos && start <= request.sentNanos + nanos)
+                .count();
+    }
+
+    private int askedElections() {
+        return workload.administration() == Administration.REMOVE_LEADER ? 1 : 0;
     }
 
     private static long allowanceNanos(PlainQueue plain) {
@@ -175,13 +188,12 @@ final class HealthyRun {
     }
 
     private void judgeElections() {
-        int asked = workload.administration() == Administration.REMOVE_LEADER ? 1 : 0;
         List<Long> unprovoked = termStartsNanos.stream()
                 .filter(nanos -> cluster.requests.stream()
                         .noneMatch(request -> request.group == MAIN_GROUP
                                 && Math.min(nanos, request.endedNanos) - request.sentNanos >= SUFFERING_NANOS))
                 .toList();
-        if (unprovoked.size() > asked) {
+        if (unprovoked.size() > askedElections()) {
             report(Rule.ELECTIONS, "terms began at " + unprovoked + " ns, before any client had waited for long");
         }
     }
