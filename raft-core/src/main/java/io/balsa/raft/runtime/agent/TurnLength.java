@@ -3,12 +3,12 @@ package io.balsa.raft.runtime.agent;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long a group may keep an apply thread of a crowded host: half as long as the others do. If all can stop at any time, the turns
- * shrink until the wait is short. If some run long commands, a shorter turn would shorten no wait, and would only starve its group.
- * Thread-safe; a lost update does no harm.
+ * How long a group may keep an apply thread of a host. The turns shrink until the wait for a thread is short, but not below half of what
+ * the other groups take. Beside long commands, a shorter turn would shorten no wait, and would only starve its group. Thread-safe; a lost
+ * update does no harm.
  */
 public final class TurnLength {
-    /** The turn of a group that has not waited long for its thread. */
+    /** The longest turn, and that of a group with its own thread. */
     public static final long FULL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** Shorter turns would cost more than they save. */
@@ -17,8 +17,9 @@ public final class TurnLength {
     /** Each turn counts by its length, so that many light groups do not hide a few slow ones. */
     private volatile long meanNanos = 2 * FULL_NANOS;
 
-    public long nanos() {
-        return Math.max(MIN_NANOS, Math.min(FULL_NANOS, meanNanos / 2));
+    /** The turn of a group whose wait should change by this factor. */
+    public long nanos(double factor) {
+        return (long) Math.max(MIN_NANOS, Math.min(FULL_NANOS, meanNanos * Math.max(0.5, factor)));
     }
 
     /** Adds a turn to a mean that covers about {@code memoryNanos} of the threads' time. */

@@ -10,9 +10,9 @@ package io.balsa.raft.runtime.apply;
  */
 final class ApplyCost {
 
-    // The steady mean covers about this many commands, or this many times the target if that is less.
+    // The steady mean covers about this many commands, or this many windows if that is less.
     private static final double STEADY_COMMANDS = 256;
-    private static final double STEADY_TARGETS = 16;
+    private static final double STEADY_WINDOWS = 16;
 
     /** The means of the fixed costs cover about this many calls. */
     private static final float FIXED_CALLS = 4;
@@ -45,8 +45,12 @@ final class ApplyCost {
         commitNanos += (nanos - commitNanos) / FIXED_CALLS;
     }
 
-    /** Adds the time of commands that followed an idle time. */
-    void add(int commands, long nanos, long idleNanos) {
+    /**
+     * Adds the time of commands that followed an idle time.
+     *
+     * @param windowNanos the target, or less on a crowded host
+     */
+    void add(int commands, long nanos, long idleNanos, double windowNanos) {
         boolean afresh = lastCommands == 0 || idleNanos >= targetNanos;
         if (batches) {
             addCall(commands, nanos);
@@ -57,12 +61,12 @@ final class ApplyCost {
                 ? (withoutCall(nanos) + withoutCall(lastNanos)) / (commands + lastCommands)
                 : withoutCall(nanos) / commands;
         // A sample's weight is its share of the window, by the old or the new cost.
-        double weight = afresh ? 1 : Math.min(1, Math.max((double) nanos, commands * quickNanos) / targetNanos);
+        double weight = afresh ? 1 : Math.min(1, Math.max((double) nanos, commands * quickNanos) / windowNanos);
         quickNanos = (1 - weight) * quickNanos + weight * sampleNanos;
         lastCommands = commands;
         lastNanos = nanos;
 
-        double kept = afresh ? 0 : 1 / (1 + commands / STEADY_COMMANDS + nanos / (STEADY_TARGETS * targetNanos));
+        double kept = afresh ? 0 : 1 / (1 + commands / STEADY_COMMANDS + nanos / (STEADY_WINDOWS * windowNanos));
         steadyNanos = kept * steadyNanos + Math.min(kept * peakNanos, (double) nanos);
         peakNanos = Math.max(kept * peakNanos, (double) nanos);
         steadyCommands = kept * steadyCommands + commands;

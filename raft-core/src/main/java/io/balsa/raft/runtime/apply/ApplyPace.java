@@ -63,7 +63,7 @@ public final class ApplyPace {
     private float recentCommands; // applied shortly before sampledNanos
     private int idleWindow = FIRST_WINDOW;
     private float delayNanos; // the longest recent time between commands, without commits and waits
-    private float waitNanos; // the last wait for a shared thread
+    private float waitNanos; // the recent wait for a shared thread
 
     private volatile long sampledNanos;
     private volatile long appliedIndex;
@@ -108,10 +108,13 @@ public final class ApplyPace {
 
     /** How many commands the group can apply within the target, its delays and this much more time. */
     long affordable(long extraNanos) {
-        double nanos = (targetNanos + extraNanos + delayNanos + waitNanos) * share()
-                + 2.0 * WORK_PER_FIXED_COST * cost.fixedNanos();
         int least = Math.max(sharesThread() ? 1 : MIN_WINDOW, cost.probeCommands());
-        return Math.max(least, (long) (nanos / cost.commandNanos()));
+        return Math.max(least, (long) (windowNanos(extraNanos) / cost.commandNanos()));
+    }
+
+    private double windowNanos(long extraNanos) {
+        return (targetNanos + extraNanos + delayNanos + waitNanos) * share()
+                + 2.0 * WORK_PER_FIXED_COST * cost.fixedNanos();
     }
 
     /** The share of the time that a busy group gets its thread. However long the wait, the window thus holds one turn. */
@@ -120,9 +123,9 @@ public final class ApplyPace {
         return turnNanos / (turnNanos + waitNanos);
     }
 
-    /** How long a cycle may apply commands. */
+    /** How long a cycle may apply commands. A read may wait for several turns, so each wait should be shorter than the target. */
     long turnNanos() {
-        long nanos = sharedTurns != null && waitNanos >= targetNanos ? sharedTurns.nanos() : TurnLength.FULL_NANOS;
+        long nanos = sharedTurns == null ? TurnLength.FULL_NANOS : sharedTurns.nanos(targetNanos / 2.0 / waitNanos);
         return Math.max(nanos, WORK_PER_FIXED_COST * cost.fixedNanos());
     }
 
@@ -177,7 +180,7 @@ public final class ApplyPace {
         timesCommands = false;
         if (sharedTurns != null && appliedIndex < commitIndex) {
             long nanos = Math.min(turnSinceNanos - turnEndedNanos, stalledNanos(commitIndex, turnSinceNanos));
-            waitNanos = nanos;
+            waitNanos = Math.max(nanos, waitNanos * 3 / 4); // one lucky turn does not end a crowd
             waitedNanos += nanos;
         }
         if (!working) {
@@ -193,7 +196,7 @@ public final class ApplyPace {
         }
         pauseWork();
         turnEndedNanos = clock.nanoTime();
-        if (waitNanos >= targetNanos) {
+        if (waitNanos >= TurnLength.FULL_NANOS) { // a turn that did not wait says nothing about a crowd
             sharedTurns.add(turnEndedNanos - turnSinceNanos, targetNanos);
         }
     }
@@ -270,7 +273,8 @@ public final class ApplyPace {
         onDelay(Math.max(0, otherNanos), nowNanos);
         cost.addCommit(nowNanos - commandsUntilNanos);
         long commandNanos = commandsUntilNanos - commandsSinceNanos + (long) (callbackNanos * commands);
-        cost.add(commands, commandNanos, nowNanos - nanos - sampledNanos - (long) (callbackNanos * lastCommands));
+        long idleNanos = nowNanos - nanos - sampledNanos - (long) (callbackNanos * lastCommands);
+        cost.add(commands, commandNanos, idleNanos, Math.min(targetNanos, windowNanos(0)));
         lastCommands = commands;
         recentCommands = (float) (recentCommands(nowNanos) + commands);
         idleWindow = Math.min(IDLE_WINDOW, idleWindow + commands);
@@ -278,13 +282,13 @@ public final class ApplyPace {
     }
 
     /**
-     * Commands get as much time as queries took, so a delay stands until commands have had more than that. A long delay counts in
+     * A whole window of commands may run between two queries, so a delay stands for longer than that. A long delay counts in
      * full only when it recurs, so that one pause cannot open the window wide.
      */
     private void onDelay(long nanos, long nowNanos) {
-        float standingNanos = nowNanos - nanos - delayEndedNanos > 2 * delayNanos ? 0 : delayNanos;
+        float standingNanos = nowNanos - nanos - delayEndedNanos > 2 * windowNanos(0) ? 0 : delayNanos;
         if (nanos >= standingNanos / 2) {
-            delayNanos = Math.min(nanos, 2 * standingNanos + TARGET_DIVISOR * targetNanos);
+            delayNanos = Math.min(nanos, 4 * standingNanos + targetNanos);
             delayEndedNanos = nowNanos;
         }
     }

@@ -121,12 +121,12 @@ class ApplyPaceTest {
     }
 
     @Test
-    void oneLongPauseWidensTheWindowByAtMostAnElectionTimeout() {
+    void oneLongPauseWidensTheWindowByAtMostItsTarget() {
         saturate(30, 0, 10 * MILLI);
 
         cycle(60_000 * MILLI, 1, 10 * MILLI, 0);
 
-        assertThat(window()).isEqualTo(125);
+        assertThat(window()).isBetween(49L, 50L);
     }
 
     @Test
