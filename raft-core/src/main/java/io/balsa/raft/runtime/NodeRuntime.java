@@ -426,6 +426,9 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
             if (refusal.isPresent()) {
                 return CompletableFuture.failedFuture(refusal.get());
             }
+            if (node.isTooBusyFor(proposal, seams.clock())) {
+                return CompletableFuture.failedFuture(overloaded("commands wait for longer than the client has left"));
+            }
             return node.propose(proposal, wakeups)
                     ? proposal.future()
                     : CompletableFuture.failedFuture(overloaded("pending commands exceed maxPendingBytes"));
@@ -448,9 +451,9 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
     }
 
     @Override
-    public CompletableFuture<byte[]> proposeRemote(byte[] request, DeferredWakeups wakeups) {
-        Proposal proposal = new Proposal(EntryKind.SESSION, request, Completion.DIRECT);
-        return map(submit(proposal.queueAs(Proposal.Queueing.RETRIED), wakeups), Applied::result);
+    public CompletableFuture<byte[]> proposeRemote(byte[] request, long patienceNanos, DeferredWakeups wakeups) {
+        return map(
+                submit(Proposal.remote(request, seams.clock().nanoTime() + patienceNanos), wakeups), Applied::result);
     }
 
     /** Unlike {@code thenApply}, does not wrap a failure in a {@code CompletionException}. */

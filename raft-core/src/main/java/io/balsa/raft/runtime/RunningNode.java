@@ -177,6 +177,17 @@ public final class RunningNode implements Transport.Receiver {
         return now.isLeader() ? Optional.empty() : Optional.of(new NotLeaderException(now.leader()));
     }
 
+    /**
+     * Whether commands already wait for longer than this proposal's remote client will. A refusal from the queue could come too late as
+     * well, and the client would not learn that its command had no effect.
+     */
+    boolean isTooBusyFor(Proposal proposal, Clock clock) {
+        long delayNanos = proposal.queueing() == Proposal.Queueing.RETRIED ? replica.queueDelayNanos() : 0;
+        return delayNanos > 0
+                && proposal.isTooLateAt(clock.nanoTime() + delayNanos)
+                && !replica.commandCheck.isRenewal(proposal);
+    }
+
     /** Queues the proposal; returns false if the byte budget is exhausted. */
     boolean propose(Proposal proposal, @Nullable DeferredWakeups wakeups) {
         if (replica.budgets.unsynced().isCrowdedOut()

@@ -24,6 +24,7 @@ import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.ForwardedProposal;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.request.DeferredWakeups;
+import io.balsa.raft.runtime.request.RemoteIntake;
 import io.balsa.raft.session.SessionRequest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -137,6 +138,27 @@ class OverloadTest {
         run(12_000, 0);
 
         assertThat(remote).allSatisfy(command -> assertThat(command).isCompleted());
+    }
+
+    @Test
+    void aRemoteCommandIsRefusedBeforeItsClientGivesUp() {
+        start(SteppedNode.config());
+        run(1000, 100);
+        propose(leader, 200);
+        NodeRuntime node = cluster.server(leader).node;
+        byte[] request = new SessionRequest.Command(1, 1, 0, ByteBuffer.allocate(1)).encode();
+        byte[] other = new SessionRequest.Command(2, 1, 0, ByteBuffer.allocate(1)).encode();
+
+        run(100, 0);
+        SteppedNode.assertRefused(proposeRemote(node, request, 0), Reason.OVERLOADED);
+        CompletableFuture<byte[]> impatient =
+                proposeRemote(node, request, Duration.ofSeconds(1).toNanos());
+        CompletableFuture<byte[]> patient =
+                proposeRemote(node, other, Duration.ofSeconds(3).toNanos());
+        run(3000, 0);
+
+        SteppedNode.assertRefused(impatient, Reason.OVERLOADED);
+        assertThat(patient).isCompleted();
     }
 
     @Test
@@ -586,8 +608,12 @@ class OverloadTest {
     }
 
     private static CompletableFuture<byte[]> proposeRemote(NodeRuntime node, byte[] request) {
+        return proposeRemote(node, request, RemoteIntake.UNLIMITED_NANOS);
+    }
+
+    private static CompletableFuture<byte[]> proposeRemote(NodeRuntime node, byte[] request, long patienceNanos) {
         try (DeferredWakeups wakeups = new DeferredWakeups()) {
-            return node.proposeRemote(request, wakeups);
+            return node.proposeRemote(request, patienceNanos, wakeups);
         }
     }
 }

@@ -68,7 +68,7 @@ class WaitingCommandTest {
 
     @Test
     void keepsItsPlaceWhileTheNodeMakesProgress() {
-        CompletableFuture<List<Reply.Status>> replies = post(/* overtime= */ true);
+        CompletableFuture<List<Reply.Status>> replies = post(/* patient= */ true);
 
         await().pollInterval(Duration.ofMillis(10))
                 .during(Duration.ofMillis(WAIT_MILLIS * 3 / 2))
@@ -80,12 +80,12 @@ class WaitingCommandTest {
 
     @Test
     void endsWithoutAResultOnceTheNodeStalls() {
-        assertThat(post(/* overtime= */ true).join()).isEmpty();
+        assertThat(post(/* patient= */ true).join()).isEmpty();
     }
 
     @Test
     void endsInTimeForAClientOfAnEarlierRelease() {
-        CompletableFuture<List<Reply.Status>> replies = post(/* overtime= */ false);
+        CompletableFuture<List<Reply.Status>> replies = post(/* patient= */ false);
 
         await().pollInterval(Duration.ofMillis(20)).until(() -> step() && replies.isDone());
 
@@ -97,18 +97,18 @@ class WaitingCommandTest {
         return true;
     }
 
-    private CompletableFuture<List<Reply.Status>> post(boolean overtime) {
+    private CompletableFuture<List<Reply.Status>> post(boolean patient) {
         Item item = new Item(Item.Kind.SESSION, 0, 0, new SessionRequest.KeepAlive(1, 0).encode());
         byte[] batch = new Batch("queue", WAIT_MILLIS, 0, List.of(item)).encode();
-        return CompletableFuture.supplyAsync(() -> statusesOf(batch, overtime));
+        return CompletableFuture.supplyAsync(() -> statusesOf(batch, patient));
     }
 
-    private List<Reply.Status> statusesOf(byte[] batch, boolean overtime) {
+    private List<Reply.Status> statusesOf(byte[] batch, boolean patient) {
         try {
             HttpURLConnection connection = (HttpURLConnection)
                     URI.create(endpoint.uri() + Batch.PATH).toURL().openConnection();
-            if (overtime) {
-                connection.setRequestProperty(Batch.OVERTIME_HEADER, "commands");
+            if (patient) {
+                connection.setRequestProperty(Batch.PATIENCE_HEADER, "60000");
             }
             connection.setDoOutput(true);
             connection.getOutputStream().write(batch);

@@ -123,19 +123,23 @@ public final class ProposalQueue {
         return hasLimit() ? config.maxQueueDelay().toNanos() : RETRIED_NANOS;
     }
 
-    /** Refuses the proposals that have waited for more than {@code maxQueueDelay}. */
+    /** Refuses the proposals that have waited for more than {@code maxQueueDelay}, or for longer than their clients will. */
     public void refuseExpired(long nowNanos) {
-        if (hasLimit() && !isEmpty()) {
+        if (!isEmpty()) {
             refuse(takeExpired(nowNanos), nowNanos);
         }
     }
 
     private synchronized List<Proposal> takeExpired(long nowNanos) {
         List<Proposal> expired = new ArrayList<>();
-        while (waiting != null && nowNanos - waiting.getFirst().sinceNanos > limitNanos()) {
+        while (waiting != null && isExpired(waiting.getFirst(), nowNanos)) {
             expired.add(removed(waiting.removeFirst()));
         }
         return expired;
+    }
+
+    private boolean isExpired(Waiting entry, long nowNanos) {
+        return (hasLimit() && nowNanos - entry.sinceNanos > limitNanos()) || entry.proposal.isTooLateAt(nowNanos);
     }
 
     /**
@@ -178,12 +182,18 @@ public final class ProposalQueue {
 
     private String describeLimit() {
         return TimeUnit.NANOSECONDS.toMillis(limitNanos())
-                + (hasLimit() ? " ms (maxQueueDelay)" : " ms (the limit for remote clients)");
+                + (hasLimit() ? " ms (maxQueueDelay)" : " ms (the limit for remote clients)")
+                + " or a remote client's timeout";
     }
 
     /** How long the oldest proposal has waited. */
-    public synchronized long delayNanos() {
-        return waiting == null ? 0 : Math.max(0, clock.nanoTime() - waiting.getFirst().sinceNanos);
+    public long delayNanos() {
+        if (isEmpty()) {
+            return 0; // every remote command asks, and should not need the lock
+        }
+        synchronized (this) {
+            return waiting == null ? 0 : Math.max(0, clock.nanoTime() - waiting.getFirst().sinceNanos);
+        }
     }
 
     /** Reports a long wait or recent refusals, and names this cause. */

@@ -10,8 +10,8 @@ import java.util.Map;
 
 /**
  * Counts waiting commands that may be refused, by session, and decides which of them are too many. One command of each session always
- * waits for its turn. Refusing that command would give its place to the client that was just served, and the others would starve. The
- * session table bounds the number of sessions. Not thread-safe.
+ * waits for its turn, for as long as its client does. Refusing that command would give its place to the client that was
+ * just served, and the others would starve. The session table bounds the number of sessions. Not thread-safe.
  */
 public final class SessionShares {
     private final long limitNanos;
@@ -52,10 +52,12 @@ public final class SessionShares {
         return own > 1 && own * bySession.size() >= count && isExceeded(pace, nowNanos);
     }
 
-    /** Whether a command would be refused if it were added. */
+    /** Whether a command should be refused before it is added, because it cannot be refused later. */
     public boolean refusesNew(Proposal proposal, ApplyPace pace, long nowNanos) {
+        long queued = count - pace.window(0, nowNanos);
         add(proposal);
-        boolean refused = refuses(proposal, pace, nowNanos);
+        boolean refused = refuses(proposal, pace, nowNanos)
+                || (queued > 0 && proposal.isTooLateAt(nowNanos + pace.nanosFor(queued)));
         remove(proposal);
         return refused;
     }

@@ -55,7 +55,7 @@ public final class CommandCheck {
         return pendingBytes.tryOverdraw(proposal.sizeBytes());
     }
 
-    private boolean isRenewal(Proposal proposal) {
+    public boolean isRenewal(Proposal proposal) {
         if (proposal.kind() == EntryKind.SESSION && SessionRequest.isOpen(proposal.command())) {
             return true; // a renewal may need the session, and opening one costs the state machine nothing
         }

@@ -55,6 +55,21 @@ public class Proposal {
         return new Proposal(term, EntryKind.COMMAND, command, Completion.ON_EXECUTOR);
     }
 
+    /** A session request of a remote client, which has no use for it unless it is appended by this time. */
+    public static Proposal remote(byte[] request, long startByNanos) {
+        return new Proposal(EntryKind.SESSION, request, Completion.DIRECT) {
+            @Override
+            public boolean isTooLateAt(long nanos) {
+                return nanos - startByNanos > 0;
+            }
+        }.queueAs(Queueing.RETRIED);
+    }
+
+    /** Whether the caller would have given up before the result, if the proposal were appended at this time. */
+    public boolean isTooLateAt(long nanos) {
+        return false;
+    }
+
     public final boolean allowsTerm(long currentTerm) {
         return term == ANY_TERM || term == currentTerm;
     }

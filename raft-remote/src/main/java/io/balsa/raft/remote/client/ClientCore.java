@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class ClientCore {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientCore.class);
-    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final Duration MAX_WAIT = Duration.ofHours(1);
@@ -61,7 +61,8 @@ public final class ClientCore {
     // Confined to the client's thread.
     private final Map<SessionKey, GroupSession> sessions = new LinkedHashMap<>();
     private final Set<GroupSession> active = new LinkedHashSet<>();
-    private boolean ticking;
+    private long tickDelayNanos; // of the scheduled tick; 0 if there is none
+    private long lastTick;
 
     // Guarded by this.
     private final Quota applicationQuota;
@@ -235,10 +236,21 @@ public final class ClientCore {
 
     private void flush() {
         delivery.flush();
-        if (!ticking && !(active.isEmpty() && delivery.isIdle() && watches.isIdle())) {
-            ticking = true;
-            environment.schedule(TICK_NANOS, () -> tasks.execute(this::tick));
+        if (tickDelayNanos == TICK_NANOS || (active.isEmpty() && delivery.isIdle() && watches.isIdle())) {
+            return;
         }
+        long delayNanos = nextTickNanos();
+        if (tickDelayNanos == 0 || delayNanos == TICK_NANOS) {
+            tickDelayNanos = delayNanos;
+            long number = ++lastTick;
+            environment.schedule(delayNanos, () -> tasks.execute(() -> tick(number)));
+        }
+    }
+
+    /** A client whose commands only wait for their turn ticks seldom, because a thousand such clients may share a machine. */
+    private long nextTickNanos() {
+        boolean rests = watches.isIdle() && active.stream().allMatch(GroupSession::onlyAwaitsResults);
+        return rests ? Math.max(TICK_NANOS, delivery.restNanos(environment.nanoTime())) : TICK_NANOS;
     }
 
     private void run(Runnable task) {
@@ -253,8 +265,11 @@ public final class ClientCore {
         }
     }
 
-    private void tick() {
-        ticking = false;
+    private void tick(long number) {
+        if (number != lastTick) {
+            return; // replaced by an earlier tick
+        }
+        tickDelayNanos = 0;
         long nowNanos = environment.nanoTime();
         delivery.tick(nowNanos);
         watches.tick(nowNanos);

@@ -41,6 +41,12 @@ final class Delivery {
 
     private static final int IMMEDIATE_RETRIES = 2;
 
+    /** The longest time between ticks. It begins only once the follow-ups of the last batch have ended. */
+    private static final long REST_NANOS = SECONDS.toNanos(1) / 2;
+
+    /** A busy group takes about this long from appending a command to its result. A short timeout reserves only a quarter of itself. */
+    private static final long RESULT_NANOS = SECONDS.toNanos(1) / 2;
+
     // How long watches avoid an endpoint that is full, and one that lacks their route.
     private static final long BUSY_NANOS = SECONDS.toNanos(1);
     private static final long UNSUPPORTED_NANOS = SECONDS.toNanos(10);
@@ -73,6 +79,7 @@ final class Delivery {
     private final Set<Link> vacated = new LinkedHashSet<>();
 
     private int probes;
+    private long lastBatchNanos;
 
     Delivery(ClientSettings settings, Environment environment, Responses responses, Directory directory) {
         this.settings = settings;
@@ -266,6 +273,9 @@ final class Delivery {
     /** Asks one working and one failed endpoint for their directories, so that an idle client follows the cluster too. */
     void probe() {
         directory.prune(environment.nanoTime());
+        if (restNanos(environment.nanoTime()) > 0) {
+            return; // the open response brings the directory, and its endpoint's cluster is busy
+        }
         for (Link link :
                 List.of(directory.pick(probes, each -> !each.isDown), directory.pick(probes, each -> each.isDown))) {
             if (link.isIdle()) {
@@ -281,23 +291,27 @@ final class Delivery {
 
     private void send(Link link, Link.Flight flight) {
         flight.sentNanos = environment.nanoTime();
+        lastBatchNanos = flight.items.isEmpty() ? lastBatchNanos : flight.sentNanos;
         flight.waitNanos = settings.attemptNanos();
         long neededNanos = 0; // a read need not run after its deadline
+        long leftNanos = -1; // until the last deadline of a command
         for (Operation operation : flight.operations()) {
             boolean isRead = operation.item.isRead();
             flight.waitNanos =
                     Math.max(flight.waitNanos, isRead ? operation.readWaitNanos : operation.target.commandWaitNanos);
             neededNanos = Math.max(neededNanos, isRead ? operation.deadlineNanos - flight.sentNanos : Long.MAX_VALUE);
+            leftNanos = isRead ? leftNanos : Math.max(leftNanos, operation.deadlineNanos - flight.sentNanos);
         }
         int waitMillis = (int) Math.min(NANOSECONDS.toMillis(flight.waitNanos), NANOSECONDS.toMillis(neededNanos) + 1);
         flight.addFollowUps();
         byte[] batch = new Batch(settings.cluster(), waitMillis, link.directoryChecksum, flight.items).encode();
-        flight.abort = environment.send(
-                link.address,
-                batch,
-                flight.waitNanos * 5 / 4,
-                replies -> responses.handle(replies, () -> onReplies(link, flight, replies)),
-                ending -> responses.handle(List.of(), () -> onEnd(link, flight, ending)));
+        long timeoutNanos = flight.waitNanos * 5 / 4;
+        Consumer<List<Reply>> onReplies = replies -> responses.handle(replies, () -> onReplies(link, flight, replies));
+        Consumer<Ending> onEnd = ending -> responses.handle(List.of(), () -> onEnd(link, flight, ending));
+        long patienceMillis = NANOSECONDS.toMillis(leftNanos - Math.min(RESULT_NANOS, settings.timeoutNanos() / 4));
+        flight.abort = leftNanos < 0
+                ? environment.send(link.address, batch, timeoutNanos, onReplies, onEnd)
+                : environment.sendCommands(link.address, batch, timeoutNanos, patienceMillis, onReplies, onEnd);
     }
 
     private void onReplies(Link link, Link.Flight flight, List<Reply> replies) {
@@ -528,6 +542,20 @@ final class Delivery {
         directory.links().forEach(link -> link.watches.abortReplaced(nowNanos));
         directory.links().forEach(link -> link.abortAbandoned(nowNanos));
         silence.tick(nowNanos);
+    }
+
+    /** How long no {@link #tick} is needed; 0 unless every operation is a command that has been in flight for a while. */
+    long restNanos(long nowNanos) {
+        if (pending.isEmpty() || nowNanos - lastBatchNanos < REST_NANOS + ClientCore.TICK_NANOS) {
+            return 0;
+        }
+        long nanos = Math.min(REST_NANOS, silence.nanosToNextCheck(nowNanos));
+        for (Operation operation : pending) {
+            if (!operation.isDone()) {
+                nanos = Math.min(nanos, operation.mayBeApplied() ? operation.deadlineNanos - nowNanos : 0);
+            }
+        }
+        return nanos;
     }
 
     boolean isIdle() {

@@ -35,6 +35,17 @@ public interface Environment {
     Runnable send(
             URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd);
 
+    /** Like {@link #send}, for a batch with commands, and with the value of its {@code Batch.PATIENCE_HEADER}. By default it is left out. */
+    default Runnable sendCommands(
+            URI endpoint,
+            byte[] batch,
+            long timeoutNanos,
+            long patienceMillis,
+            Consumer<List<Reply>> onReplies,
+            Consumer<Ending> onEnd) {
+        return send(endpoint, batch, timeoutNanos, onReplies, onEnd);
+    }
+
     /** Like {@link #send}, for a watch request, whose response may last long. By default it is refused, so watches poll. */
     default Runnable sendWatches(
             URI endpoint, byte[] watches, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {

@@ -81,6 +81,11 @@ final class GroupSession {
         return !waiting.isEmpty() || !hasCapacity();
     }
 
+    /** Whether all commands are in flight, so that none waits for a tick. */
+    boolean onlyAwaitsResults() {
+        return inFlight > 0 && waiting.isEmpty() && retries.isEmpty();
+    }
+
     private boolean hasCapacity() {
         return waiting.allowsMoreThan(inFlight) && (session == null || !session.sequences.isFull());
     }

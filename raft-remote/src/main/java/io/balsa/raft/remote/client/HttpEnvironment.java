@@ -12,6 +12,7 @@ import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -49,7 +50,6 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
 
     private static final int MAX_ERROR_BYTES = 4096;
     private static final int MAX_RESOURCES = 256;
-    private static final HttpField OVERTIME = new HttpField(Batch.OVERTIME_HEADER, "commands");
 
     private final HttpClient http = new HttpClient(new HttpClientTransportOverHTTP(new DirectConnector()));
     private final Map<String, Resource> resources = new ConcurrentHashMap<>();
@@ -141,16 +141,29 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     @Override
     public Runnable send(
             URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
-        return post(endpoint, batch, timeoutNanos, new Attempt(Exchange.BATCH, onReplies, onEnd));
+        return post(endpoint, batch, timeoutNanos, OptionalLong.empty(), new Attempt(Exchange.BATCH, onReplies, onEnd));
+    }
+
+    @Override
+    public Runnable sendCommands(
+            URI endpoint,
+            byte[] batch,
+            long timeoutNanos,
+            long patienceMillis,
+            Consumer<List<Reply>> onReplies,
+            Consumer<Ending> onEnd) {
+        Attempt attempt = new Attempt(Exchange.BATCH, onReplies, onEnd);
+        return post(endpoint, batch, timeoutNanos, OptionalLong.of(patienceMillis), attempt);
     }
 
     @Override
     public Runnable sendWatches(
             URI endpoint, byte[] watches, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
-        return post(endpoint, watches, timeoutNanos, new Attempt(Exchange.WATCH, onReplies, onEnd));
+        return post(
+                endpoint, watches, timeoutNanos, OptionalLong.empty(), new Attempt(Exchange.WATCH, onReplies, onEnd));
     }
 
-    private Runnable post(URI endpoint, byte[] body, long timeoutNanos, Attempt attempt) {
+    private Runnable post(URI endpoint, byte[] body, long timeoutNanos, OptionalLong patienceMillis, Attempt attempt) {
         if (!permitted.test(endpoint)) {
             attempt.onEnd.accept(new Ending(Ending.Kind.UNAUTHENTICATED, TOKEN_EXPOSED));
             return () -> {};
@@ -161,7 +174,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                     .method("POST")
                     .headers(headers -> {
                         headers.add(resource.host);
-                        headers.add(OVERTIME);
+                        patienceMillis.ifPresent(millis -> headers.add(Batch.PATIENCE_HEADER, millis));
                         token.ifPresent(value -> headers.put("Authorization", "Bearer " + value));
                     })
                     .body(new ByteBufferRequestContent(Batch.CONTENT_TYPE, ByteBuffer.wrap(body)))

@@ -1,6 +1,5 @@
 package io.balsa.raft.remote.client;
 
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -39,14 +38,25 @@ final class SilenceDetector {
 
     void tick(long nowNanos) {
         for (Link link : directory.links()) {
-            OptionalLong sinceNanos = link.silentSinceNanos();
-            if (sinceNanos.isEmpty()) {
+            if (link.silentSinceNanos().isEmpty()) {
                 link.suspicion = Suspicion.NONE;
-            } else if (nowNanos - (link.suspicion == Suspicion.NONE ? sinceNanos.getAsLong() : link.suspectedNanos)
-                    >= intervalNanos) {
+            } else if (nanosToCheck(link, nowNanos) <= 0) {
                 escalate(link, nowNanos);
             }
         }
+    }
+
+    long nanosToNextCheck(long nowNanos) {
+        return directory.links().stream()
+                .mapToLong(link -> nanosToCheck(link, nowNanos))
+                .min()
+                .orElse(intervalNanos);
+    }
+
+    private long nanosToCheck(Link link, long nowNanos) {
+        long sinceNanos =
+                link.suspicion == Suspicion.NONE ? link.silentSinceNanos().orElse(nowNanos) : link.suspectedNanos;
+        return sinceNanos + intervalNanos - nowNanos;
     }
 
     private void escalate(Link link, long nowNanos) {

@@ -18,8 +18,11 @@ public record Batch(String cluster, int waitMillis, int directoryChecksum, List<
     public static final String PATH = "/v1/batch";
     public static final String CONTENT_TYPE = "application/vnd.balsa.batch";
 
-    /** A request with this header lets its commands wait beyond {@link #waitMillis}, while their node makes progress. */
-    public static final String OVERTIME_HEADER = "Balsa-Overtime";
+    /**
+     * For how many milliseconds the batch's commands may wait before the log; negative if they must not wait. With this header, they also
+     * stay beyond {@link #waitMillis} while their node makes progress.
+     */
+    public static final String PATIENCE_HEADER = "Balsa-Patience";
 
     public static final int MAX_ITEMS = 1024;
 

@@ -9,8 +9,10 @@ import io.balsa.raft.remote.http.Route;
 import io.balsa.raft.remote.http.Router;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
+import io.balsa.raft.runtime.request.RemoteIntake;
 import java.net.URI;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -45,9 +47,7 @@ public final class BatchRoute {
             batch = decode(request, Batch::decode);
             RouteShares.Ticket ticket = shares.open(batch.items(), request.body().length);
             try {
-                RunningBatch running = start(dispatcher, cores, batch, ticket, request);
-                boolean keepsCommands = request.header(Batch.OVERTIME_HEADER).isPresent();
-                stream = new BatchStream(batch, running, ticket, arrivalNanos, keepsCommands);
+                stream = new BatchStream(batch, start(dispatcher, cores, batch, ticket, request), ticket, arrivalNanos);
             } catch (Throwable e) {
                 ticket.close();
                 throw e;
@@ -82,9 +82,22 @@ public final class BatchRoute {
             throw new HttpProblem(503, "the endpoint is overloaded: too many commands await validation");
         }
         try {
-            return dispatcher.start(batch, request.caller(), within(ticket, dispatcher));
+            return dispatcher.start(batch, request.caller(), patienceOf(request), within(ticket, dispatcher));
         } finally {
             cores.release();
+        }
+    }
+
+    private static OptionalLong patienceOf(Request request) {
+        String millis = request.header(Batch.PATIENCE_HEADER).orElse(null);
+        if (millis == null) {
+            return OptionalLong.empty();
+        }
+        try {
+            long nanos = TimeUnit.MILLISECONDS.toNanos(Math.max(-1, Long.parseLong(millis)));
+            return OptionalLong.of(Math.min(nanos, RemoteIntake.UNLIMITED_NANOS));
+        } catch (NumberFormatException e) {
+            throw new HttpProblem(400, Batch.PATIENCE_HEADER + " must be a whole number of milliseconds");
         }
     }
 

@@ -29,7 +29,6 @@ final class BatchStream extends ReplyStream {
     }
 
     private final long waitNanos;
-    private final boolean keepsCommands;
     private final long keepAliveMillis;
     private final long lingerMillis;
     private final RouteShares.Ticket ticket;
@@ -41,12 +40,10 @@ final class BatchStream extends ReplyStream {
     /** Clients of an earlier release accept one reply more than a full batch has items. */
     private int spareReplies;
 
-    BatchStream(
-            Batch batch, RunningBatch running, RouteShares.Ticket ticket, long arrivalNanos, boolean keepsCommands) {
+    BatchStream(Batch batch, RunningBatch running, RouteShares.Ticket ticket, long arrivalNanos) {
         super(running);
         this.ticket = ticket;
         running.onClose(ticket::close);
-        this.keepsCommands = keepsCommands;
         waitNanos = TimeUnit.MILLISECONDS.toNanos(batch.waitMillis());
         deadlineNanos = arrivalNanos + waitNanos;
         keepAliveMillis = Math.max(1, Math.min(MAX_KEEP_ALIVE_MILLIS, batch.waitMillis() / 2));
@@ -62,14 +59,16 @@ final class BatchStream extends ReplyStream {
         ticket.onWritten(written);
         written = List.of();
         long leftMillis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
-        boolean keepsAlive = phase == Phase.OVERTIME || (spareReplies > 0 && running.hasPendingReads());
-        long pauseMillis = keepsAlive ? Math.min(keepAliveMillis, leftMillis) : leftMillis;
+        boolean reads = running.hasPendingReads();
+        boolean keepsAlive = phase == Phase.OVERTIME || (spareReplies > 0 && (reads || running.isPatient()));
+        // Commands cannot be withdrawn, so their keep-alives only need to spare the client its probes.
+        long intervalMillis = reads ? keepAliveMillis : Math.max(1, TimeUnit.NANOSECONDS.toMillis(waitNanos) / 4);
         if (large.isEmpty()) {
-            running.await(lingerMillis, phase == Phase.OVERTIME ? keepAliveMillis : pauseMillis);
+            running.await(lingerMillis, keepsAlive ? Math.min(intervalMillis, leftMillis) : leftMillis);
         }
         if (phase != Phase.EXPIRED && System.nanoTime() - deadlineNanos >= 0) {
             deadlineNanos = System.nanoTime() + waitNanos;
-            phase = running.expire(keepsCommands) ? Phase.OVERTIME : Phase.EXPIRED;
+            phase = running.expire() ? Phase.OVERTIME : Phase.EXPIRED;
         }
         written = takeSmallFirst();
         if (written.isEmpty() && keepsAlive && !isOver()) {

@@ -63,13 +63,17 @@ final class PendingCommands {
 
     /** Throws {@link IllegalArgumentException} if the request is malformed. Otherwise calls back once, on any thread. */
     void propose(
-            RaftNode node, byte[] request, DeferredWakeups wakeups, BiConsumer<byte[], @Nullable Throwable> onOutcome) {
+            RaftNode node,
+            byte[] request,
+            long patienceNanos,
+            DeferredWakeups wakeups,
+            BiConsumer<byte[], @Nullable Throwable> onOutcome) {
         RaftStatus status = node.status();
         // A deposed leader may hold a command for long, while its refusal of a retry sends the client to the next
         // leader.
         if (status.leader().isEmpty()
                 || !(SessionRequest.decode(ByteBuffer.wrap(request)) instanceof SessionRequest.Command command)) {
-            var unused = submit(node, request, wakeups).whenComplete(onOutcome);
+            var unused = submit(node, request, patienceNanos, wakeups).whenComplete(onOutcome);
             return;
         }
         Key key = new Key(node, status.term(), command.session(), command.sequence());
@@ -78,7 +82,7 @@ final class PendingCommands {
             var unused = earlier.retry().whenComplete(onOutcome);
             return;
         }
-        Pending first = new Pending(command.command(), submit(node, request, wakeups));
+        Pending first = new Pending(command.command(), submit(node, request, patienceNanos, wakeups));
         pending.putIfAbsent(key, first);
         var unused = first.outcome.handle((result, failure) -> {
             pending.remove(key, first);
@@ -88,9 +92,10 @@ final class PendingCommands {
     }
 
     /** An application's wrapper of a node must see the commands, so they count as its own. */
-    private static CompletableFuture<byte[]> submit(RaftNode node, byte[] request, DeferredWakeups wakeups) {
+    private static CompletableFuture<byte[]> submit(
+            RaftNode node, byte[] request, long patienceNanos, DeferredWakeups wakeups) {
         return node instanceof RemoteIntake intake && intake.is(node)
-                ? intake.proposeRemote(request, wakeups)
+                ? intake.proposeRemote(request, patienceNanos, wakeups)
                 : NodeRequests.of(node).sessions().propose(request);
     }
 }

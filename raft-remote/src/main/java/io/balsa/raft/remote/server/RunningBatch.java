@@ -6,11 +6,13 @@ import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.server.ReplyBudget.Use;
 import io.balsa.raft.runtime.request.ReadSlots;
+import io.balsa.raft.runtime.request.RemoteIntake;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -46,6 +48,7 @@ public final class RunningBatch implements AutoCloseable {
     private final ReplyBudget budget;
     private final Reply directory;
     private final int items;
+    private final OptionalLong patienceNanos; // empty for a client of an earlier release
     private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
     private final Map<Integer, Consumer<Reply>> beforeReplies = new ConcurrentHashMap<>(); // by item
     private final Map<RaftNode, Commands> commands = new HashMap<>(); // starting thread only
@@ -61,7 +64,8 @@ public final class RunningBatch implements AutoCloseable {
     private boolean closed;
     private Runnable onClose = () -> {};
 
-    RunningBatch(Batch batch, ReplyBudget budget, Reply directory) {
+    RunningBatch(Batch batch, OptionalLong patienceNanos, ReplyBudget budget, Reply directory) {
+        this.patienceNanos = patienceNanos;
         this.budget = budget;
         this.directory = directory;
         items = batch.items().size();
@@ -179,6 +183,14 @@ public final class RunningBatch implements AutoCloseable {
         reads.add(new Read(item, read));
     }
 
+    boolean isPatient() {
+        return patienceNanos.isPresent();
+    }
+
+    long patienceNanos() {
+        return patienceNanos.orElse(RemoteIntake.UNLIMITED_NANOS);
+    }
+
     void trackCommand(int item, RaftNode node) {
         commands.computeIfAbsent(node, Commands::new).items.set(item);
     }
@@ -197,13 +209,13 @@ public final class RunningBatch implements AutoCloseable {
 
     /**
      * Ends one wait. Reads that have not started are withdrawn, so that another node can run them. A query that is
-     * running keeps the batch open, because a retry would only run it again; the items that do not stay then get their reply now.
+     * running keeps the batch open, because a retry would only run it again. So does a patient client's command while its node makes
+     * progress, because a retry would lose its place in the queue. The other items then get their reply now.
      *
-     * @param keepsCommands whether commands also stay while their node makes progress. A retry would lose their place in its queue
      * @return whether the batch stays open
      */
-    boolean expire(boolean keepsCommands) {
-        BitSet running = keepsCommands ? commandsInProgress() : new BitSet();
+    boolean expire() {
+        BitSet running = isPatient() ? commandsInProgress() : new BitSet();
         for (Read read : reads) {
             if (read.isWaiting()) {
                 add(Reply.of(

@@ -19,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -63,12 +64,13 @@ public final class WatchDispatcher implements AutoCloseable {
             replace(new RequestId(caller.name(), replaced)).ifPresent(RunningBatch::end);
         }
         Set<Integer> groupsSeen = new HashSet<>();
-        RunningBatch started = dispatcher.start(watches.batch(), caller, (running, index, item, node, wakeups) -> {
-            if (groupsSeen.add(item.group())) {
-                leaderOf(node).ifPresent(address -> running.advise(Reply.of(index, Status.LEADER, address)));
-            }
-            watch(running, index, item, node, watches.conditions().get(index));
-        });
+        RunningBatch started = dispatcher.start(
+                watches.batch(), caller, OptionalLong.empty(), (running, index, item, node, wakeups) -> {
+                    if (groupsSeen.add(item.group())) {
+                        leaderOf(node).ifPresent(address -> running.advise(Reply.of(index, Status.LEADER, address)));
+                    }
+                    watch(running, index, item, node, watches.conditions().get(index));
+                });
         RequestId id = new RequestId(caller.name(), watches.id());
         started.onClose(() -> forget(id, started));
         register(id, started).ifPresent(RunningBatch::end);

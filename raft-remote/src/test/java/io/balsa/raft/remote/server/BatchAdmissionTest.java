@@ -8,6 +8,7 @@ import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +40,7 @@ class BatchAdmissionTest {
     void aCommandsReplyOvertakesLargeAnswersWhoseSpaceIsFreedOnceWritten() throws InterruptedException {
         List<Item> items = List.of(READ, READ, READ, READ, READ, READ, COMMAND);
         RunningBatch running = start(items);
-        BatchStream stream = new BatchStream(batchOf(items), running, shares.open(items, 0), System.nanoTime(), true);
+        BatchStream stream = new BatchStream(batchOf(items), running, shares.open(items, 0), System.nanoTime());
         for (int item = 0; item < 6; item++) {
             assertThat(running.reserveAnswer(ANSWER_BYTES)).isTrue();
             running.add(new Reply(item, Reply.Status.OK, new byte[ANSWER_BYTES]));
@@ -72,7 +73,7 @@ class BatchAdmissionTest {
     }
 
     private RunningBatch start(List<Item> items) {
-        return new RunningBatch(batchOf(items), budget, DIRECTORY);
+        return new RunningBatch(batchOf(items), OptionalLong.empty(), budget, DIRECTORY);
     }
 
     private static Batch batchOf(List<Item> items) {

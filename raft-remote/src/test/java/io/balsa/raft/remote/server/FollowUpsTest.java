@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -142,7 +143,8 @@ class FollowUpsTest {
     @Test
     void onlyALoneCommandWaitsForItsFollowUp() throws InterruptedException {
         Batch batch = batchOf(command("queued"), command("other"), followUp(0, "queued"));
-        try (RunningBatch running = new RunningBatch(batch, new ReplyBudget(1 << 20), Reply.of(0, Status.OK, ""))) {
+        try (RunningBatch running =
+                new RunningBatch(batch, OptionalLong.empty(), new ReplyBudget(1 << 20), Reply.of(0, Status.OK, ""))) {
             running.followUpsFrom(2);
             running.add(Reply.of(0, Status.OK, ""));
             running.add(Reply.of(1, Status.OK, ""));

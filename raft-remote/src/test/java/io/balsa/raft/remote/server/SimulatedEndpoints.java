@@ -13,6 +13,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -80,13 +81,33 @@ public final class SimulatedEndpoints {
                     long timeoutNanos,
                     Consumer<List<Reply>> onReplies,
                     Consumer<Ending> onEnd) {
-                Exchange exchange = new Exchange(Batch.decode(batch), onReplies, onEnd);
-                world.in(
-                        draws.between(MILLI / 10, MILLI),
-                        () -> exchange.arrive(endpoints.get(address.getPort() - 1), batch.length));
-                return () -> exchange.end(Ending.Kind.BROKEN);
+                return exchange(address, batch, OptionalLong.empty(), onReplies, onEnd);
+            }
+
+            @Override
+            public Runnable sendCommands(
+                    URI address,
+                    byte[] batch,
+                    long timeoutNanos,
+                    long patienceMillis,
+                    Consumer<List<Reply>> onReplies,
+                    Consumer<Ending> onEnd) {
+                return exchange(address, batch, OptionalLong.of(patienceMillis * MILLI), onReplies, onEnd);
             }
         };
+    }
+
+    private Runnable exchange(
+            URI address,
+            byte[] batch,
+            OptionalLong patienceNanos,
+            Consumer<List<Reply>> onReplies,
+            Consumer<Ending> onEnd) {
+        Exchange exchange = new Exchange(Batch.decode(batch), onReplies, onEnd);
+        world.in(
+                draws.between(MILLI / 10, MILLI),
+                () -> exchange.arrive(endpoints.get(address.getPort() - 1), batch.length, patienceNanos));
+        return () -> exchange.end(Ending.Kind.BROKEN);
     }
 
     private final class Exchange {
@@ -103,10 +124,10 @@ public final class SimulatedEndpoints {
             this.onEnd = onEnd;
         }
 
-        void arrive(Endpoint endpoint, int bytes) {
+        void arrive(Endpoint endpoint, int bytes, OptionalLong patienceNanos) {
             RouteShares.Ticket ticket = endpoint.shares.open(batch.items(), bytes);
             Dispatcher.Submitter submitter = BatchRoute.within(ticket, endpoint.dispatcher);
-            running = endpoint.dispatcher.start(batch, CALLER, (started, index, item, node, wakeups) -> {
+            running = endpoint.dispatcher.start(batch, CALLER, patienceNanos, (started, index, item, node, wakeups) -> {
                 started.beforeReply(index, reply -> writeSoon());
                 submitter.submit(started, index, item, node, wakeups);
             });
@@ -127,7 +148,7 @@ public final class SimulatedEndpoints {
         private void expire() {
             if (ended) {
                 running.close();
-            } else if (running.expire(/* keepsCommands= */ true)) {
+            } else if (running.expire()) {
                 world.in(batch.waitMillis() * MILLI, this::expire);
             } else {
                 write(/* last= */ true);

@@ -5,6 +5,7 @@ import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.testkit.world.World;
 import java.net.URI;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** The clock, thread and connections of one remote client of simulated hosts. */
@@ -43,6 +44,18 @@ final class ClientProcess implements Environment {
     @Override
     public Runnable send(
             URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
-        return endpoints.exchange(endpoint, batch, timeoutNanos, onReplies, onEnd);
+        return endpoints.exchange(endpoint, batch, timeoutNanos, OptionalLong.empty(), onReplies, onEnd);
+    }
+
+    @Override
+    public Runnable sendCommands(
+            URI address,
+            byte[] batch,
+            long timeoutNanos,
+            long patienceMillis,
+            Consumer<List<Reply>> onReplies,
+            Consumer<Ending> onEnd) {
+        return endpoints.exchange(
+                address, batch, timeoutNanos, OptionalLong.of(patienceMillis * 1_000_000), onReplies, onEnd);
     }
 }

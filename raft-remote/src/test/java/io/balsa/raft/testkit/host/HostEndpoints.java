@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -79,11 +80,16 @@ final class HostEndpoints {
 
     /** Sends a batch as the client's environment does. Returns an action that aborts the exchange. */
     Runnable exchange(
-            URI address, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
+            URI address,
+            byte[] batch,
+            long timeoutNanos,
+            OptionalLong patienceNanos,
+            Consumer<List<Reply>> onReplies,
+            Consumer<Ending> onEnd) {
         Exchange exchange = new Exchange(cluster.hosts.get(address.getPort() - 1), onReplies, onEnd);
         Runnable abort = () -> exchange.end(Ending.Kind.BROKEN);
         world.in(links.fails() ? Math.min(links.delayNanos(), timeoutNanos) : timeoutNanos, abort);
-        world.in(links.delayNanos(), () -> exchange.arrive(Batch.decode(batch)));
+        world.in(links.delayNanos(), () -> exchange.arrive(Batch.decode(batch), patienceNanos));
         return abort;
     }
 
@@ -101,20 +107,20 @@ final class HostEndpoints {
         }
 
         /** The batch is executed even if its sender has given up. */
-        void arrive(Batch batch) {
+        void arrive(Batch batch, OptionalLong patienceNanos) {
             if (links.isSilent(host)) {
                 return;
             }
             if (!host.isUp()) {
                 end(Ending.Kind.NOT_SENT);
             } else if (host.isPaused()) {
-                world.in(host.pausedUntilNanos() - world.nowNanos(), () -> arrive(batch));
+                world.in(host.pausedUntilNanos() - world.nowNanos(), () -> arrive(batch, patienceNanos));
             } else if (links.fails()) {
                 end(Ending.Kind.BUSY);
             } else {
                 Endpoint endpoint = endpointOf(host);
                 long endNanos = world.nowNanos() + batch.waitMillis() * 1_000_000L;
-                poll(endpoint, endpoint.dispatcher.start(batch, CALLER), endNanos, FIRST_POLL_NANOS);
+                poll(endpoint, endpoint.dispatcher.start(batch, CALLER, patienceNanos), endNanos, FIRST_POLL_NANOS);
             }
         }
 
