@@ -19,7 +19,7 @@ public final class TurnLength {
 
     /** The turn of a group whose wait should change by this factor. */
     public long nanos(double factor) {
-        return (long) Math.max(MIN_NANOS, Math.min(FULL_NANOS, meanNanos * Math.max(0.5, factor)));
+        return Math.max(MIN_NANOS, Math.min(FULL_NANOS, (long) (meanNanos * Math.max(0.5, factor))));
     }
 
     /** Adds a turn to a mean that covers about {@code memoryNanos} of the threads' time. */

@@ -180,7 +180,7 @@ public final class ApplyPace {
         timesCommands = false;
         if (sharedTurns != null && appliedIndex < commitIndex) {
             long nanos = Math.min(turnSinceNanos - turnEndedNanos, stalledNanos(commitIndex, turnSinceNanos));
-            waitNanos = Math.max(nanos, waitNanos * 3 / 4); // one lucky turn does not end a crowd
+            waitNanos = Math.max((float) nanos, waitNanos * 3 / 4); // one lucky turn does not end a crowd
             waitedNanos += nanos;
         }
         if (!working) {
@@ -274,7 +274,7 @@ public final class ApplyPace {
         cost.addCommit(nowNanos - commandsUntilNanos);
         long commandNanos = commandsUntilNanos - commandsSinceNanos + (long) (callbackNanos * commands);
         long idleNanos = nowNanos - nanos - sampledNanos - (long) (callbackNanos * lastCommands);
-        cost.add(commands, commandNanos, idleNanos, Math.min(targetNanos, windowNanos(0)));
+        cost.add(commands, commandNanos, idleNanos, Math.min((double) targetNanos, windowNanos(0)));
         lastCommands = commands;
         recentCommands = (float) (recentCommands(nowNanos) + commands);
         idleWindow = Math.min(IDLE_WINDOW, idleWindow + commands);
@@ -288,7 +288,7 @@ public final class ApplyPace {
     private void onDelay(long nanos, long nowNanos) {
         float standingNanos = nowNanos - nanos - delayEndedNanos > 2 * windowNanos(0) ? 0 : delayNanos;
         if (nanos >= standingNanos / 2) {
-            delayNanos = Math.min(nanos, 4 * standingNanos + targetNanos);
+            delayNanos = Math.min((float) nanos, 4 * standingNanos + targetNanos);
             delayEndedNanos = nowNanos;
         }
     }

@@ -113,8 +113,10 @@ class ApplyPaceTest {
 
     @Test
     void slowQueriesWidenTheWindowByTheirTime() {
+        saturate(30, 0, 10 * MILLI);
+
         for (int i = 0; i < 10; i++) {
-            cycle(2000 * MILLI, 200, 2000 * MILLI, 0);
+            cycle(2000 * MILLI, (int) window(), window() * 10 * MILLI, 0);
         }
 
         assertThat(window()).isBetween(224L, 225L);
