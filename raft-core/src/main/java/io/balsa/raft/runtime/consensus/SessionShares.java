@@ -10,8 +10,8 @@ import java.util.Map;
 
 /**
  * Counts waiting commands that may be refused, by session, and decides which of them are too many. One command of each session always
- * waits for its turn, for as long as its client does. Refusing that command would give its place to the client that was
- * just served, and the others would starve. The session table bounds the number of sessions. Not thread-safe.
+ * waits for its turn, for as long as its client does. Refusing that command would give its place to the client that was just served, and
+ * the others would starve. The session table bounds the number of sessions. Not thread-safe.
  */
 public final class SessionShares {
     private final long limitNanos;
