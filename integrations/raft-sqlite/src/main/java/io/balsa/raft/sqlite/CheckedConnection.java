@@ -9,6 +9,7 @@ import io.balsa.raft.sqlite.guard.ReplicatedRandom;
 import io.balsa.raft.sqlite.guard.SettingsGuard;
 import io.balsa.raft.sqlite.guard.SqlFunctions;
 import io.balsa.raft.sqlite.guard.Strictness;
+import io.balsa.raft.sqlite.jdbc.BadValues;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection.Extent;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection.Guard;
@@ -349,6 +350,7 @@ final class CheckedConnection implements AutoCloseable {
         private final Scope scope;
         private final boolean enforcesPrograms;
         private boolean opensFile; // the last statement
+        private String lastSql = "";
         private Extent lastExtent = Extent.FIRST_STATEMENT;
         private boolean showsLayout; // any statement so far
         private @Nullable SQLException fault;
@@ -362,6 +364,7 @@ final class CheckedConnection implements AutoCloseable {
         @Override
         public String admit(String sql, Extent extent) throws SQLException {
             requireNoFault();
+            lastSql = sql;
             lastExtent = extent;
             if (!enforcesPrograms || !strictness.isStrict()) {
                 opensFile = applyTextRules(sql, extent, scope == Scope.INITIALIZE ? Scope.SCHEMA : scope)
@@ -455,6 +458,7 @@ final class CheckedConnection implements AutoCloseable {
             try {
                 fault = db.unguarded(plain -> {
                             programs.failed(failure);
+                            BadValues.examine(failure, lastSql, plain);
                             return local.isPresent() && mustStop(local.get())
                                     ? local
                                     : Optional.<SQLiteException>empty();

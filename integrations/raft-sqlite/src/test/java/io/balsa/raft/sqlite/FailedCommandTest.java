@@ -138,6 +138,8 @@ final class FailedCommandTest {
             5 | SELEKT 1
             5 | SELECT missing()
             5 | SELECT * FROM missing
+            5 | SELECT missing
+            4 | SELECT 1; SELECT missing
             5 | SELECT date()
             5 | SELECT * FROM "malformed JSON"
             5 | SELECT json_object('odd')
@@ -161,6 +163,8 @@ final class FailedCommandTest {
                 "percentile(1, 101)",
                 "percentile(1, value) FROM json_each('[1, 2]')",
                 "randomblob(99999999999)",
+                "* FROM five('a-b')",
+                "* FROM five WHERE five MATCH 'x:y'",
                 "* FROM five('a') WHERE rank MATCH 'nope('",
                 "median('text')",
                 "median(9e999)",

@@ -1,9 +1,13 @@
 package io.balsa.raft.sqlite.jdbc;
 
 import io.balsa.raft.CommandFailedException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 
 /**
  * The errors that SQLite's built-in functions raise for a bad value (ADR 129). They share {@code SQLITE_ERROR} with the mistakes of one
@@ -57,11 +61,40 @@ public final class BadValues {
 
     private BadValues() {}
 
+    /** Marks an error as caused by a bad value, although its message is not in the list. */
+    private static final class BadSearch extends Exception {
+        private static final long serialVersionUID = 1;
+
+        BadSearch() {
+            super("a full-text search names this column; put the search terms in double quotes", null, false, false);
+        }
+    }
+
+    /**
+     * Examines the failure of a statement. FTS5 reports a search for {@code a-b} in the words of a mistake in the SQL, but the SQL
+     * then compiles.
+     */
+    public static void examine(SQLException failure, String sql, Connection db) throws SQLException {
+        if (failure instanceof SQLiteException
+                && String.valueOf(failure.getMessage()).contains("(no such column: ")
+                && failure.getErrorCode() == SQLiteErrorCode.SQLITE_ERROR.code
+                && SqlStatement.split(sql).size() == 1) {
+            try {
+                db.prepareStatement(sql).close();
+                failure.addSuppressed(new BadSearch());
+            } catch (SQLException e) {
+                LocalFaults.requireSqlError(e);
+            }
+        }
+    }
+
     /** The failure of a command that has thrown, if a bad value caused it. */
     public static Optional<CommandFailedException> asFailedCommand(Exception thrown) {
         return LocalFaults.driverError(thrown)
+                .filter(error ->
+                        MESSAGES.matcher(String.valueOf(error.getMessage())).matches()
+                                || Arrays.stream(error.getSuppressed()).anyMatch(BadSearch.class::isInstance))
                 .map(error -> String.valueOf(error.getMessage()))
-                .filter(message -> MESSAGES.matcher(message).matches())
                 .map(message -> new CommandFailedException(SQLiteErrorCode.SQLITE_ERROR.code, message, thrown));
     }
 }
