@@ -128,6 +128,8 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
 
     private long surveyedTerm; // the term in which the first round of the automatic survey ended
     private boolean holdsForLevel;
+    private boolean heardEarlierRelease; // one that ignores a pinned value format
+    private boolean surveyEnded; // an automatic survey has been completed or has expired
     private boolean heldInCycle; // whether this cycle has kept proposals from the pacer
     private long nextAutomaticNanos;
     private long lastNonce;
@@ -226,6 +228,8 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     /** Notes the replies to the surveys, even those of a peer that the {@link HistoryGate} refuses afterwards. */
     @Override
     public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+        heardEarlierRelease |=
+                !surveyEnded && LevelSurvey.ignoresPin(stamp.supported().maxLibrary());
         if (message instanceof LevelReply reply) {
             if (automatic != null) {
                 automatic.onReply(reply, stamp);
@@ -252,8 +256,17 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
         boolean awaitsHistory = holdsProposals();
         holdsForLevel = (awaitsHistory || awaitsSurvey)
                 && (holdsForLevel || arrived.stream().anyMatch(this::needsLevel));
-        heldInCycle = awaitsHistory || holdsForLevel;
+        heldInCycle = awaitsHistory || holdsForLevel || awaitsUnpinning();
         return heldInCycle;
+    }
+
+    /** A member of an earlier release would encode a command's values in another format until the survey has removed the pin. */
+    private boolean awaitsUnpinning() {
+        return heardEarlierRelease
+                && !surveyEnded
+                && core.role() == RaftRole.LEADER
+                && log.latest().pinnedFormat()
+                && isNewCluster(log.latest());
     }
 
     private boolean needsLevel(Proposal proposal) {
@@ -537,14 +550,18 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
             return Optional.empty();
         }
         surveyedTerm = core.currentTerm();
+        boolean awaitedUnpinning = awaitsUnpinning();
         hasWork |= holdsForLevel; // the next cycle releases the held proposals
         holdsForLevel = false;
+        surveyEnded |= survey.isComplete() || survey.isExpired();
         Optional<Proposal> entry = Optional.empty();
         if (survey.isComplete()) {
             entry = raiseToCommonLevel(current, survey);
             bootstrapTerm = 0;
         }
-        return entry.or(() -> survey.withoutPin(current).map(next -> new StateEntry(next, new CompletableFuture<>())));
+        entry = entry.or(() -> survey.withoutPin(current).map(next -> new StateEntry(next, new CompletableFuture<>())));
+        hasWork |= awaitedUnpinning && (surveyEnded || entry.isPresent());
+        return entry;
     }
 
     private Optional<Proposal> raiseToCommonLevel(GroupState current, LevelSurvey survey) {

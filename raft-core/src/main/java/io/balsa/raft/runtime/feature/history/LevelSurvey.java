@@ -113,11 +113,15 @@ public final class LevelSurvey {
      */
     public Optional<GroupState> withoutPin(GroupState current) {
         int common = commonLibrary();
-        return current.pinnedFormat()
-                        && LibraryFeature.HISTORY_IDS.isActiveAt(common)
-                        && !LibraryFeature.PINNED_VALUE_FORMAT.isActiveAt(common)
+        return current.pinnedFormat() && ignoresPin(common)
                 ? Optional.of(current.keeping(current.valueFormat(), common))
                 : Optional.empty();
+    }
+
+    /** Whether a release with this highest level has the JSON codec, but writes values in the format of the active level. */
+    static boolean ignoresPin(int maxLibrary) {
+        return LibraryFeature.HISTORY_IDS.isActiveAt(maxLibrary)
+                && !LibraryFeature.PINNED_VALUE_FORMAT.isActiveAt(maxLibrary);
     }
 
     private int commonLibrary() {
