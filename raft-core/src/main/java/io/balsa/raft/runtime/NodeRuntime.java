@@ -361,6 +361,14 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
         long deadlineNanos =
                 seams.clock().nanoTime() + parts.config().closeTimeout().toNanos() / 2;
         CompletableFuture<Void> own = departure.finishOwnCommands();
+        if (node.status().role() == RaftRole.CANDIDATE) { // it may win, and would then leave without a transfer
+            long votesNanos = seams.clock().nanoTime()
+                    + 2 * parts.config().heartbeatInterval().toNanos();
+            var unused = await(
+                    "await the end of its election",
+                    CompletableFuture.anyOf(node.replica.leaders.await()),
+                    votesNanos - deadlineNanos < 0 ? votesNanos : deadlineNanos);
+        }
         RaftStatus now = node.status();
         if (now.isLeader() && !now.membership().voters().equals(Set.of(parts.self()))) {
             CompletableFuture<Void> alone = departure.whenQuorumIsLost();

@@ -8,6 +8,7 @@ import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.TimeoutNow;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -117,6 +118,26 @@ class PreferredLeaderTest {
         }
 
         assertThat(refused).isBetween(1, 5);
+    }
+
+    @Test
+    void aVoterThatDeposesTheLeaderButCannotWinIsAskedLessAndLessOften() {
+        cluster = new SteppedCluster(
+                5, SteppedNode.config().transferToPreferred(true).build());
+        long leader = cluster.awaitLeader();
+        long preferred = cluster.follower();
+        cluster.loses =
+                message -> message.from().value() == preferred && message.to().value() != leader;
+        var unused = cluster.node(leader).membership().setPriority(leader, 5);
+        advance(1);
+        unused = cluster.node(leader).membership().setPriority(preferred, 9);
+
+        advance(300);
+
+        assertThat(cluster.sent(TimeoutNow.class))
+                .filteredOn(request -> request.to().value() == preferred)
+                .extracting(TimeoutNow::term)
+                .satisfies(terms -> assertThat(Set.copyOf(terms)).hasSizeBetween(2, 6));
     }
 
     private void start(boolean yields, int firstPriority, int secondPriority) {

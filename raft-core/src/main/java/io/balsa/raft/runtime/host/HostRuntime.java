@@ -322,7 +322,9 @@ public final class HostRuntime implements RaftHost {
 
     @Override
     public void endDrain() {
-        shared.draining().set(false);
+        if (shared.draining().getAndSet(false) && parts.config().transferToPreferred()) {
+            shared.network().liveness.wakePeers(); // a quiescent leader would not notice that this host is ready again
+        }
     }
 
     @Override

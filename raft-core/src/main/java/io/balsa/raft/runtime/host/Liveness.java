@@ -191,12 +191,21 @@ final class Liveness {
     synchronized void wakePeers(int group) {
         for (Link link : links.values()) {
             if (BEAT_BYTES + link.unacknowledged.size() * Integer.BYTES >= bundler.maxRecordBytes()) {
-                link.unacknowledged.clear();
-                link.epoch = random.nextLong();
+                renewEpoch(link);
             }
             link.unacknowledged.add(group);
             link.sequence++;
         }
+    }
+
+    /** Makes the next beats wake all groups that the peers share with this host. */
+    synchronized void wakePeers() {
+        links.values().forEach(this::renewEpoch);
+    }
+
+    private void renewEpoch(Link link) {
+        link.unacknowledged.clear();
+        link.epoch = random.nextLong();
     }
 
     synchronized void signal(NodeId peer, int group, Signal signal) {

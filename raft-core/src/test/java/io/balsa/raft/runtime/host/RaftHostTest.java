@@ -266,6 +266,21 @@ final class RaftHostTest {
         awaitBalance(4, 4, 4);
     }
 
+    @Test
+    @DisplayName("a quiescent group returns to its preferred host when that host's drain ends")
+    void endOfADrainWakesPreferringGroups() {
+        hosts.config.transferToPreferred(true);
+        hosts.startThree(1);
+        hosts.leader(0).membership().setPriority(1, 9).join();
+        eventually(() -> assertThat(hosts.leaderId(0)).isEqualTo(1));
+        assertThat(hosts.host(1).drain().join().failed()).isEmpty();
+        hosts.awaitQuiescence();
+
+        hosts.host(1).endDrain();
+
+        eventually(() -> assertThat(hosts.leaderId(0)).isEqualTo(1));
+    }
+
     private void awaitBalance(Integer... leaders) {
         eventually(() -> {
             hosts.running.values().forEach(host -> host.balanceLeaders().join());

@@ -31,7 +31,7 @@ public final class PreferredLeader implements Duty {
         private long lapseNanos;
         private boolean ready;
         private long readySinceNanos;
-        private boolean asked; // in this term
+        private boolean asked; // and the outcome is not known yet
     }
 
     private final RaftCore core;
@@ -57,6 +57,9 @@ public final class PreferredLeader implements Duty {
         }
         if (leader == null) {
             leader = core.leader().orElse(null);
+            if (leader != null) {
+                onElected(leader, cycle.nowNanos());
+            }
         }
         waits = false;
         if (core.role() == RaftRole.LEADER && core.membership().prioritiesAbove(core.self(), 1) > 0) {
@@ -66,15 +69,23 @@ public final class PreferredLeader implements Duty {
 
     private void onNewTerm(long nowNanos) {
         rivals.keySet().removeIf(id -> !outranks(id));
-        for (Rival rival : rivals.values()) {
-            rival.ready = false;
-            rival.asked = false;
-        }
+        rivals.values().forEach(rival -> rival.ready = false);
         if (leader != null && outranks(leader)) {
             onLapse(rivals.computeIfAbsent(leader, id -> new Rival()), nowNanos);
         }
         term = core.currentTerm();
         leader = null;
+    }
+
+    /** A voter that was asked may have deposed this node without winning the election. */
+    private void onElected(NodeId winner, long nowNanos) {
+        rivals.forEach((id, rival) -> {
+            if (rival.asked
+                    && core.membership().priorityOf(winner) < core.membership().priorityOf(id)) {
+                onLapse(rival, nowNanos);
+            }
+            rival.asked = false;
+        });
     }
 
     private void lead(long nowNanos) {
