@@ -240,7 +240,12 @@ final class SettlingPhase {
                 && server.core().lastIndex() == 0
                 && server.core().leader().isEmpty()); // a stale heartbeat names a leader for a moment
         for (ManagedServer server : empty) {
-            if (!server.node().health().has(RaftHealth.Kind.CANNOT_VOTE)) {
+            // Without CheckQuorum, a leader outlasts its quorum, and its reason for not adding a removed node is the
+            // one to report.
+            RaftHealth health = server.node().health();
+            boolean refused =
+                    cluster.leader().isPresent() && !isMember(server) && health.has(RaftHealth.Kind.NO_MEMBER);
+            if (!health.has(RaftHealth.Kind.CANNOT_VOTE) && !refused) {
                 throw new Violation("N1", server + " does not report why it waits" + describeNodes());
             }
         }

@@ -208,6 +208,12 @@ final class SimulatedHost extends SimulatedProcess {
         databases.clear();
     }
 
+    /** One group's commands say nothing about the others, and a turn ends each transaction. */
+    @Override
+    public long slowCommands() {
+        return 0;
+    }
+
     @Override
     public void pause(long nanos) {
         cluster.world.log(this, () -> "pauses for " + nanos / 1e9 + " s");

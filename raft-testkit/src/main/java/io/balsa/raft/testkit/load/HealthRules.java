@@ -29,7 +29,7 @@ final class HealthRules {
     private final Deque<Long> readClaims = new ArrayDeque<>();
     private final Deque<Long> writeClaims = new ArrayDeque<>();
     private long term;
-    private long appliedIndex;
+    private long progress;
     private long lastReadNanos;
     private long lastWriteNanos;
 
@@ -62,11 +62,13 @@ final class HealthRules {
             writeClaims.clear();
         }
         // Load delays all nodes alike, so a leader that says how far behind it is stays ready for as long as it applies
-        // entries.
-        if (status.isLeader() && health.has(RaftHealth.Kind.BEHIND) && status.appliedIndex() > appliedIndex) {
+        // entries. A standalone node's database shows that in its applied index only after a transaction, which may be
+        // long.
+        long applied = status.appliedIndex() + replica.process().slowCommands();
+        if (status.isLeader() && health.has(RaftHealth.Kind.BEHIND) && applied > progress) {
             readClaims.clear();
         }
-        appliedIndex = status.appliedIndex();
+        progress = applied;
         if (health.ready()) {
             claim(readClaims, nowNanos, "was ready, but answered none of the reads");
         } else if (nowNanos - lastReadNanos > boundNanos && health.has(RaftHealth.Kind.BEHIND)) {

@@ -19,6 +19,7 @@ public abstract class SimulatedProcess implements WorldScheduler.Timing {
     private long pausedUntilNanos;
     private long restoreNanos;
     private long commandNanos;
+    private long slowCommands;
     private boolean diskFull;
 
     protected SimulatedProcess(World world, ServerClock clock, ServerDisk diskFaults, String diskName) {
@@ -107,7 +108,13 @@ public abstract class SimulatedProcess implements WorldScheduler.Timing {
     public final void spendTimeOn(int commands) {
         for (int i = 0; i < commands && commandNanos > 0 && agents != null; i++) {
             agents.sleep(commandNanos);
+            slowCommands++;
         }
+    }
+
+    /** How many commands with a cost its state machines have finished, also within transactions that are still open. */
+    public long slowCommands() {
+        return slowCommands;
     }
 
     /** Sets the time that a scenario's state machine needs for each restore from now on, also after a restart. */
