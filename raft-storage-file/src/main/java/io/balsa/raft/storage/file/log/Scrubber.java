@@ -65,9 +65,17 @@ public final class Scrubber implements Closeable {
         if (hasFinding()) {
             return report();
         }
+        closeIfObsolete();
         long read = segment == null && snapshot == null ? openNextFile() : continueFile();
         long pause = read == 0 ? ROUND_PAUSE_NANOS : TimeUnit.SECONDS.toNanos(read) / bytesPerSecond;
         return hasFinding() ? report() : new Scrub(pause, Optional.empty());
+    }
+
+    /** An open file would keep its disk space after it is deleted. */
+    private void closeIfObsolete() throws IOException {
+        if (segment != null ? !log.hasSegment(segmentBase) : generation != snapshots.generation()) {
+            close();
+        }
     }
 
     private boolean hasFinding() {

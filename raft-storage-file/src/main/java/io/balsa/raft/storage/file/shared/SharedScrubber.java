@@ -132,7 +132,8 @@ public final class SharedScrubber implements Closeable {
         Optional<LogPosition> last = snapshot != null
                 ? Optional.of(snapshot.info().last())
                 : Optional.ofNullable(group).flatMap(GroupStorage::newestSnapshot);
-        if (group != null && last.isPresent()) {
+        // A replaced snapshot is given up, because an open file would keep its disk space after it is deleted.
+        if (group != null && last.isPresent() && generation == group.snapshotGeneration()) {
             try {
                 if (readBlocks(group, last.get())) {
                     return;

@@ -94,12 +94,19 @@ public final class Snapshots implements Closeable {
         return published.contains(last);
     }
 
-    /** Begins a local snapshot. First deletes an earlier draft that a failure left behind. */
+    /** Begins a local snapshot. First deletes an earlier draft that a failure left behind, and a partial snapshot that is obsolete. */
     public synchronized SnapshotSink begin(SnapshotInfo unfinished) throws IOException {
         requireNoDraft();
         String file = FileNames.LOCAL_SNAPSHOT;
-        if (list().contains(file)) {
-            disk.delete(file);
+        for (String found : list()) {
+            if (found.equals(file)) {
+                disk.delete(file);
+            } else if (FileNames.isPartialSnapshot(found)
+                    && FileNames.lastOf(FileNames.stripSuffix(FileNames.PART, found))
+                                    .index()
+                            <= unfinished.index()) {
+                Obsolete.delete(disk, found);
+            }
         }
         SnapshotWriter writer = create(file, new SnapshotHeader(identity, unfinished));
         draft = new SnapshotDraft(this, file, unfinished, /* fromLeader= */ false, writer);

@@ -68,6 +68,20 @@ class ScrubTest {
     }
 
     @Test
+    @DisplayName("closes a snapshot that was replaced, so that its deletion frees the space")
+    void closesAReplacedSnapshot() {
+        takeSnapshot(storage, COVERED, 2_000_000);
+        int idle = disk.openFiles();
+        storage.scrub();
+        assertThat(disk.openFiles()).isEqualTo(idle + 1);
+
+        takeSnapshot(storage, new LogPosition(6, 1), 100);
+        storage.scrub();
+
+        assertThat(disk.openFiles()).isEqualTo(idle);
+    }
+
+    @Test
     @DisplayName("reads the snapshot and all inactive segments in a round, at no more than the configured rate")
     void rate() {
         takeSnapshot(storage, COVERED, 100_000);
