@@ -8,6 +8,7 @@ import io.balsa.raft.StateContents;
 import io.balsa.raft.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
@@ -109,7 +110,7 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, Com
         if (state == null) {
             StateMachine.super.restore(in);
         } else {
-            state.restore(in.readAllBytes());
+            state.restore(in);
         }
     }
 
@@ -121,7 +122,8 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, Com
     public static final class State<S> {
 
         private final Codec<S> codec;
-        private S value;
+        private @Nullable S value;
+        private @Nullable SoftReference<S> replaced; // holds the value instead during a restore
 
         private State(Codec<S> codec, S value) {
             this.codec = codec;
@@ -129,8 +131,11 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, Com
         }
 
         /** The current value. Do not keep it in another field: restoring a snapshot replaces it. */
+        @SuppressWarnings(
+                "NullAway") // null only if the application has set it, or the heap was too small for two values
         public S get() {
-            return value;
+            SoftReference<S> old = replaced;
+            return old == null ? value : old.get();
         }
 
         /** Replaces the value and returns the new one. */
@@ -140,18 +145,33 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, Com
         }
 
         private SnapshotWriter capture() {
-            byte[] bytes = codec.encode(value);
+            byte[] bytes = codec.encode(get());
             return out -> out.write(bytes);
         }
 
         private Optional<StateContents> contents() {
-            return codec.canonicalForm(value)
+            return codec.canonicalForm(get())
                     .map(bytes -> parts -> parts.apply("state").write(bytes));
         }
 
-        private void restore(byte[] bytes) throws IOException {
+        /** The garbage collector may take the old value if the heap cannot hold both. A failed restore stops the node. */
+        private void restore(InputStream in) throws IOException {
+            SoftReference<S> old = new SoftReference<>(get());
+            replaced = old;
+            value = null;
             try {
-                value = codec.decode(bytes);
+                value = decode(in.readAllBytes());
+            } catch (IOException | RuntimeException e) {
+                value = old.get();
+                throw e;
+            } finally {
+                replaced = null;
+            }
+        }
+
+        private S decode(byte[] bytes) throws IOException {
+            try {
+                return codec.decode(bytes);
             } catch (RuntimeException e) {
                 throw new IOException("cannot decode the state in the snapshot: " + e.getMessage(), e);
             }
