@@ -89,7 +89,14 @@ final class SnapshotFeeder {
         if (transfer != null && reply.windowBytes() > 0) {
             transfer.onWindowAnnounced(reply.windowBytes());
         } else if (transfer != null && transfer.snapshot().last().equals(reply.snapshot())) {
-            transfer.onReceived(reply.received(), core.nowNanos());
+            SnapshotInfo newest = log.snapshot().orElseThrow();
+            if (reply.received() == 0 && transfer.received() > 0 && !newest.equals(transfer.snapshot())) {
+                // A follower that starts over again and again, for lack of space, must not hold back compaction for
+                // ever.
+                follower.becomeSnapshot(newest, core.nowNanos(), core.settings());
+            } else {
+                transfer.onReceived(reply.received(), core.nowNanos());
+            }
         }
     }
 

@@ -60,6 +60,7 @@ class InstallingSnapshotsTest {
     private final MemoryStorage store = new MemoryStorage();
     private final byte[] content = content("state of ");
     private final SnapshotInfo snapshot = describe(content);
+    private long round;
 
     @AutoClose
     private SteppedNode node = started();
@@ -163,6 +164,33 @@ class InstallingSnapshotsTest {
         install();
 
         assertOnlyLacksStoreIds();
+    }
+
+    @Test
+    @DisplayName("that fails again and again is requested ever more rarely, in proportion to the time that it wasted")
+    void repeatedFailuresBackOff() {
+        content[200] ^= 1; // each attempt fails at its end
+        List<Long> pauses = new ArrayList<>();
+        for (int attempt = 0; attempt < 6; attempt++) {
+            node.receive(chunk(0, 100));
+            passASecondWithHeartbeats();
+            assertThat(reportedByteCounts()).containsExactly(100L);
+            node.receive(chunk(100, content.length));
+            long seconds = 0;
+            for (; reportedByteCounts().isEmpty(); seconds++) {
+                passASecondWithHeartbeats();
+            }
+            pauses.add(seconds);
+        }
+
+        assertThat(pauses).containsExactly(1L, 2L, 4L, 8L, 16L, 16L);
+    }
+
+    private void passASecondWithHeartbeats() {
+        for (int half = 0; half < 2; half++) {
+            later(Duration.ofMillis(500));
+            node.receive(new Heartbeat(3, TWO, ONE, 0, ++round));
+        }
     }
 
     @Test

@@ -126,6 +126,38 @@ class SendingSnapshotsTest {
     }
 
     @Test
+    @DisplayName("turns to its newest snapshot if the follower has to start over, and compacts its log up to there")
+    void startsOverWithTheNewestSnapshot() {
+        answer(0);
+        answer(1024);
+        commit();
+        SnapshotInfo newest = take();
+        pieces();
+
+        answer(0);
+
+        assertThat(pieces()).extracting(InstallSnapshot::snapshot).containsOnly(newest);
+        assertThat(leader.trace).contains("compact " + newest.index());
+    }
+
+    @Test
+    @DisplayName("closes an old snapshot whose follower has died, so that its disk space is freed")
+    void closesTheSnapshotOfADeadFollower() {
+        answer(0);
+        commit();
+        take();
+        assertThat(leader.trace).doesNotContain("close snapshot " + snapshot.last());
+
+        for (int i = 0; i < 50; i++) {
+            leader.acknowledge();
+            leader.advance(Duration.ofMillis(500));
+        }
+
+        assertThat(leader.status().isLeader()).isTrue();
+        assertThat(leader.trace).contains("close snapshot " + snapshot.last());
+    }
+
+    @Test
     @DisplayName("closes its snapshot when no follower needs the remaining chunks")
     void closesASnapshotThatNoFollowerNeeds() {
         answer(0);

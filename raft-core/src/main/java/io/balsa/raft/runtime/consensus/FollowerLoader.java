@@ -113,6 +113,6 @@ public final class FollowerLoader {
     }
 
     void releaseSnapshots(RaftCore core) {
-        agent.retainSnapshotsFor(core::followers);
+        agent.retainSnapshotsFor(core::followers, core.baseIndex());
     }
 }

@@ -37,11 +37,13 @@ public final class LoadAgent extends AbstractAgent {
     private final Scrubber scrubber;
     private final CorruptEntries corruptEntries;
     private final Inbox<Runnable> reads = new Inbox<>();
-    private final Inbox<Set<NodeId>> receivers = new Inbox<>();
+    private final Inbox<Receivers> receivers = new Inbox<>();
     private final CommitRecorder recorder;
     private final NodeLog log;
     private long nextCheckNanos;
     private volatile boolean holdsSnapshots;
+
+    private record Receivers(Set<NodeId> followers, long baseIndex) {}
 
     /**
      * Creates the agent.
@@ -103,12 +105,13 @@ public final class LoadAgent extends AbstractAgent {
     }
 
     /** Closes the snapshots that none of these followers is still receiving. */
-    public void retainSnapshotsFor(Supplier<List<PeerProgress>> followers) {
+    public void retainSnapshotsFor(Supplier<List<PeerProgress>> followers, long baseIndex) {
         if (holdsSnapshots) {
-            receivers.put(followers.get().stream()
+            Set<NodeId> ids = followers.get().stream()
                     .filter(PeerProgress::receivesSnapshot)
                     .map(PeerProgress::id)
-                    .collect(Collectors.toUnmodifiableSet()));
+                    .collect(Collectors.toUnmodifiableSet());
+            receivers.put(new Receivers(ids, baseIndex));
             wake();
         }
     }
@@ -126,9 +129,10 @@ public final class LoadAgent extends AbstractAgent {
             recorder.save();
             nextCheckNanos = clock.nanoTime() + checkIntervalNanos;
         }
-        List<Set<NodeId>> updates = receivers.takeAll();
+        List<Receivers> updates = receivers.takeAll();
         if (!updates.isEmpty()) {
-            chunks.closeAllBut(updates.get(updates.size() - 1));
+            Receivers latest = updates.get(updates.size() - 1);
+            chunks.closeAllBut(latest.followers, latest.baseIndex);
         }
         List<Runnable> batch = reads.takeAll();
         for (Runnable read : batch) {
@@ -183,7 +187,7 @@ public final class LoadAgent extends AbstractAgent {
     @Override
     protected void end() {
         recorder.close(log);
-        chunks.closeAllBut(Set.of());
+        chunks.closeAllBut(Set.of(), 0);
         holdsSnapshots = false;
     }
 }

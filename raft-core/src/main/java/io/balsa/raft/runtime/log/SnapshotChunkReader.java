@@ -71,9 +71,15 @@ final class SnapshotChunkReader {
         return opened;
     }
 
-    void closeAllBut(Set<NodeId> followers) {
+    /**
+     * Keeps only the snapshots that these followers receive, and from which the log still continues. A follower that has died during
+     * its transfer would otherwise keep the space of a deleted snapshot for ever.
+     */
+    void closeAllBut(Set<NodeId> followers, long baseIndex) {
         for (NodeId follower : List.copyOf(open.keySet())) {
-            if (!followers.contains(follower)) {
+            SnapshotSource source = open.get(follower);
+            if (!followers.contains(follower)
+                    || (source != null && source.info().index() < baseIndex)) {
                 close(follower);
             }
         }

@@ -26,6 +26,11 @@ public final class SnapshotReceiver {
     /** Delays the reply after a disk error, to slow the leader's retries. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    // A failure discards the partial snapshot. If failures recur, the pause grows to a multiple of the time that was
+    // wasted.
+    private static final int MAX_DOUBLINGS = 4;
+    private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
+
     /** The storage keeps one partial snapshot. A transfer has priority over the next until it has stalled for this long. */
     private static final long PRIORITY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -41,6 +46,8 @@ public final class SnapshotReceiver {
     private Optional<Receiving> receiving = Optional.empty();
     private Optional<Input> delayedReply = Optional.empty();
     private long replyNanos;
+    private long transferNanos; // since the last failure, without interruptions
+    private int failures; // since the last snapshot that was received
 
     private record Receiving(SnapshotInfo snapshot, SnapshotSink sink) {}
 
@@ -98,7 +105,11 @@ public final class SnapshotReceiver {
 
     private void store(InstallSnapshot chunk) {
         SnapshotInfo snapshot = chunk.snapshot();
-        leaderChunkNanos = OptionalLong.of(clock.nanoTime());
+        long nowNanos = clock.nanoTime();
+        if (receiving.isPresent() && chunk.data().size() > 0) {
+            transferNanos += Math.min(PAUSE_NANOS, nowNanos - leaderChunkNanos.orElse(nowNanos));
+        }
+        leaderChunkNanos = OptionalLong.of(nowNanos);
         long offset = 0;
         try {
             SnapshotSink sink = sinkOf(snapshot);
@@ -163,7 +174,10 @@ public final class SnapshotReceiver {
 
     private void delayReply(Input reply) {
         delayedReply = Optional.of(reply);
-        replyNanos = clock.nanoTime() + PAUSE_NANOS;
+        long pauseNanos = failures == 0 ? 0 : Math.min(MAX_PAUSE_NANOS, transferNanos << failures);
+        replyNanos = clock.nanoTime() + Math.max(PAUSE_NANOS, pauseNanos);
+        failures = Math.min(MAX_DOUBLINGS, failures + 1);
+        transferNanos = 0;
     }
 
     private SnapshotSink sinkOf(SnapshotInfo snapshot) {
@@ -178,6 +192,8 @@ public final class SnapshotReceiver {
         SnapshotInfo snapshot = publisher.publish(sink);
         pause();
         leaderChunkNanos = OptionalLong.empty();
+        transferNanos = 0;
+        failures = 0;
         publisher.log().info("received: {}", snapshot);
         probe.onSnapshot(Probe.SnapshotStage.RECEIVED, snapshot);
         return new Input.SnapshotReceived(snapshot);
