@@ -22,6 +22,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -281,7 +282,8 @@ class ArgumentsTest {
                         Endpoint.parse(listen), Endpoint.parse(http), new PeerSecurity(), new ClientSecurity()),
                 directory,
                 new ServerSettings.Timing(Duration.ofSeconds(1), Duration.ofMillis(100), Duration.ZERO),
-                new ServerSettings.SnapshotSettings(0, 0, 0, Optional.empty()),
+                new ServerSettings.SnapshotSettings(
+                        OptionalLong.of(0), OptionalLong.of(0), OptionalLong.of(0), Optional.empty()),
                 new ServerSettings.Serving(false, false, false),
                 EventLogConfig.none());
     }

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -112,25 +113,25 @@ public final class ServerCommand extends Subcommand {
 
     @Option(
             names = "--snapshot-every",
-            defaultValue = "100000",
             paramLabel = "N",
-            description = "Entries between snapshots; 0 disables this trigger (default: ${DEFAULT-VALUE}).")
-    private long snapshotEvery;
+            description =
+                    "Entries between snapshots; 0 disables this trigger (default: from 100000, growing with the state).")
+    private @Nullable Long snapshotEvery;
 
     @Option(
             names = "--snapshot-bytes",
-            defaultValue = "64MiB",
             converter = SizeConverter.class,
             paramLabel = "SIZE",
-            description = "Log bytes between snapshots; 0 disables this trigger (default: ${DEFAULT-VALUE}).")
-    private long snapshotBytes;
+            description =
+                    "Log bytes between snapshots; 0 disables this trigger (default: from 64MiB, growing with the state).")
+    private @Nullable Long snapshotBytes;
 
     @Option(
             names = "--snapshot-trailing",
-            defaultValue = "10000",
             paramLabel = "N",
-            description = "Entries kept behind a snapshot for lagging followers (default: ${DEFAULT-VALUE}).")
-    private long snapshotTrailing;
+            description =
+                    "Entries kept behind a snapshot for lagging followers (default: from 10000, growing with the state).")
+    private @Nullable Long snapshotTrailing;
 
     @Option(
             names = "--from-snapshot",
@@ -221,7 +222,10 @@ public final class ServerCommand extends Subcommand {
                             .heartbeatInterval();
             Timing timing = new Timing(electionTimeout, interval, maxQueueDelay);
             SnapshotSettings snapshots = new SnapshotSettings(
-                    snapshotEvery, snapshotBytes, snapshotTrailing, Optional.ofNullable(fromSnapshot));
+                    given(snapshotEvery),
+                    given(snapshotBytes),
+                    given(snapshotTrailing),
+                    Optional.ofNullable(fromSnapshot));
             Serving serving = new Serving(leaseReads, forward, page);
             security.check(listen);
             Peers members =
@@ -242,6 +246,10 @@ public final class ServerCommand extends Subcommand {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private static OptionalLong given(@Nullable Long flag) {
+        return flag == null ? OptionalLong.empty() : OptionalLong.of(flag);
     }
 
     private EventLogConfig eventLog() {

@@ -36,7 +36,7 @@ final class NodeAssembly {
                 .stateMachine(parts.state())
                 .storage(FileStorage.on(parts.disk()))
                 .transport(parts.network().apply(transport))
-                .config(config(settings, footprint));
+                .config(config(settings));
         if (settings.events().type() != EventLogConfig.Type.NOP) {
             builder.events(settings.events().create());
         }
@@ -53,20 +53,17 @@ final class NodeAssembly {
         return new Assembled(builder.build(), transport);
     }
 
-    private static RaftConfig config(ServerSettings settings, Footprint footprint) {
-        SnapshotConfig snapshots = footprint
-                .limit(SnapshotConfig.builder())
-                .everyEntries(settings.snapshots().everyEntries())
-                .everyBytes(settings.snapshots().everyBytes())
-                .trailingEntries(settings.snapshots().trailingEntries())
-                .build();
-        return footprint
-                .limit(RaftConfig.builder())
+    private static RaftConfig config(ServerSettings settings) {
+        SnapshotConfig.Builder snapshots = SnapshotConfig.builder();
+        settings.snapshots().everyEntries().ifPresent(snapshots::everyEntries);
+        settings.snapshots().everyBytes().ifPresent(snapshots::everyBytes);
+        settings.snapshots().trailingEntries().ifPresent(snapshots::trailingEntries);
+        return RaftConfig.builder()
                 .electionTimeout(settings.timing().electionTimeout())
                 .heartbeatInterval(settings.timing().heartbeat())
                 .maxQueueDelay(settings.timing().maxQueueDelay())
                 .maxCommandBytes(KvCodec.MAX_COMMAND_BYTES)
-                .snapshots(snapshots)
+                .snapshots(snapshots.build())
                 .leaseReads(settings.serving().leaseReads())
                 .forwardProposals(settings.serving().forward())
                 .transferOnClose(true)

@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A server's startup configuration.
@@ -68,14 +69,15 @@ public record ServerSettings(
     public record Timing(Duration electionTimeout, Duration heartbeat, Duration maxQueueDelay) {}
 
     /**
-     * When the server takes a snapshot, and how much of the log it keeps.
+     * When the server takes a snapshot, and how much of the log it keeps. An empty value leaves the library's default.
      *
      * @param everyEntries the number of applied entries between snapshots; 0 disables this trigger
      * @param everyBytes the size of the applied entries between snapshots; 0 disables this trigger
      * @param trailingEntries how many entries stay in the log although the snapshot covers them
      * @param seed an exported snapshot that initializes an empty directory
      */
-    public record SnapshotSettings(long everyEntries, long everyBytes, long trailingEntries, Optional<Path> seed) {}
+    public record SnapshotSettings(
+            OptionalLong everyEntries, OptionalLong everyBytes, OptionalLong trailingEntries, Optional<Path> seed) {}
 
     public ServerSettings {
         if (ports.clients.isHttps() && !ports.clientSecurity.usesTls()) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.balsa.raft.RaftConfig;
-import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.transport.http.HttpTransport;
 import org.junit.jupiter.api.DisplayName;
@@ -19,23 +18,10 @@ class FootprintTest {
 
     @ParameterizedTest(name = "{0} MiB")
     @ValueSource(longs = {16, 64, 192, 256, 1024, 4096, 65536})
-    @DisplayName("are valid for any heap, and never above the library's defaults")
+    @DisplayName("are valid for any heap")
     void areValid(long heap) {
         Footprint footprint = Footprint.ofHeap(heap * MIB);
 
-        RaftConfig config = footprint
-                .limit(RaftConfig.builder())
-                .maxCommandBytes(KvCodec.MAX_COMMAND_BYTES)
-                .build();
-        SnapshotConfig snapshots = footprint.limit(SnapshotConfig.builder()).build();
-
-        RaftConfig defaults = RaftConfig.defaults();
-        assertThat(config.maxPendingBytes()).isLessThanOrEqualTo(defaults.maxPendingBytes());
-        assertThat(config.maxInflightBytes()).isLessThanOrEqualTo(defaults.maxInflightBytes());
-        assertThat(config.maxInboxBytes()).isLessThanOrEqualTo(defaults.maxInboxBytes());
-        assertThat(config.logCacheBytes()).isLessThanOrEqualTo(defaults.logCacheBytes());
-        assertThat(snapshots.chunkBytes())
-                .isLessThanOrEqualTo(SnapshotConfig.defaults().chunkBytes());
         assertThatCode(() -> footprint
                         .limit(HttpTransport.builder())
                         .listen("127.0.0.1:0")
@@ -49,8 +35,8 @@ class FootprintTest {
     void totalAboutHalfOfASmallHeap() {
         long heap = 64 * MIB;
         Footprint footprint = Footprint.ofHeap(heap);
-        RaftConfig config = footprint
-                .limit(RaftConfig.builder())
+        RaftConfig config = RaftConfig.builder()
+                .memoryBudget(heap / 3)
                 .maxCommandBytes(KvCodec.MAX_COMMAND_BYTES)
                 .build();
 

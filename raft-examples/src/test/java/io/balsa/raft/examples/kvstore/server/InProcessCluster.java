@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
@@ -63,7 +64,8 @@ public final class InProcessCluster implements AutoCloseable {
                         hostPort(raft, id), hostPort(clients, id), new PeerSecurity(), new ClientSecurity()),
                 data,
                 new ServerSettings.Timing(Duration.ofMillis(600), Duration.ofMillis(60), Duration.ZERO),
-                new ServerSettings.SnapshotSettings(0, 0, 0, Optional.empty()),
+                new ServerSettings.SnapshotSettings(
+                        OptionalLong.of(0), OptionalLong.of(0), OptionalLong.of(0), Optional.empty()),
                 new ServerSettings.Serving(false, true, true),
                 EventLogConfig.none());
         running.put(id, KvServer.start(settings, new KvServer.Parts(state, disk.apply(new NioDisk(data)))));

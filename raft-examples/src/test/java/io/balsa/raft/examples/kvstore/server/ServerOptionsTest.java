@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -197,7 +198,8 @@ class ServerOptionsTest {
                         CommandLine.populateCommand(new ClientSecurity(), options)),
                 directory.resolve("data"),
                 new ServerSettings.Timing(Duration.ofMillis(600), Duration.ofMillis(60), Duration.ZERO),
-                new ServerSettings.SnapshotSettings(0, 0, 0, Optional.empty()),
+                new ServerSettings.SnapshotSettings(
+                        OptionalLong.of(0), OptionalLong.of(0), OptionalLong.of(0), Optional.empty()),
                 new ServerSettings.Serving(false, false, true),
                 EventLogConfig.none());
         return KvServer.start(settings, KvServer.Parts.usual(settings));

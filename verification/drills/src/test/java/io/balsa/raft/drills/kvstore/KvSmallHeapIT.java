@@ -53,6 +53,19 @@ class KvSmallHeapIT {
         }
     }
 
+    @Test
+    @DisplayName("also starts with 48 MB, which the JVM takes in a container of 192 MB")
+    void startsInASmallContainer(@TempDir Path directory) throws IOException {
+        LocalCluster.Options options =
+                LocalCluster.Options.of(1, Duration.ofSeconds(3)).withHeap("48m");
+        try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), options)) {
+            cluster.startAll();
+            KvClient client = new KvClient(cluster.clients(), Duration.ofSeconds(30), KvClient.UnknownOutcome.RETRY);
+
+            assertThat(client.put("key", new byte[1000])).isPositive();
+        }
+    }
+
     private void assertServedOrRefused(int served, String method, String url, String body) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url))
                 .timeout(Duration.ofMinutes(1))
