@@ -6,6 +6,7 @@ import io.balsa.raft.benchmarks.cluster.CoordinationCommand;
 import io.balsa.raft.benchmarks.cluster.DatabaseCommand;
 import io.balsa.raft.benchmarks.cluster.FailoverCommand;
 import io.balsa.raft.benchmarks.cluster.GroupsCommand;
+import io.balsa.raft.benchmarks.cluster.GrowthCommand;
 import io.balsa.raft.benchmarks.cluster.KvStoreCommand;
 import io.balsa.raft.benchmarks.cluster.OpenLoopCommand;
 import io.balsa.raft.benchmarks.cluster.OverloadCommand;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Spec;
             KvStoreCommand.class,
             StalledCommand.class,
             SnapshotCommand.class,
+            GrowthCommand.class,
             FailoverCommand.class,
             RestartCommand.class,
             GroupsCommand.class,

@@ -122,6 +122,10 @@ final class ProcessGroup implements AutoCloseable {
         return start(idOf(process), nodeOptions);
     }
 
+    Path directoryOf(ChildProcess process) {
+        return dir.resolve(label + "-" + idOf(process));
+    }
+
     int portOf(ChildProcess process) {
         return ports.get(idOf(process) - 1);
     }

@@ -6,6 +6,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.benchmarks.measure.MeteredDisk;
 import io.balsa.raft.remote.RaftEndpoint;
+import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.transport.http.HttpTransport;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class RaftServer implements Server {
 
     private final CountingMachine machine = new CountingMachine();
+    private final HttpTransport http;
     private final RaftNode node;
     private @Nullable RaftEndpoint endpoint;
 
@@ -33,13 +35,14 @@ final class RaftServer implements Server {
         List<Integer> ports = setup.ports();
         HttpTransport.Builder transport = HttpTransport.builder().listen("127.0.0.1:" + ports.get(setup.id() - 1));
         tls.ifPresent(transport::tls);
+        http = transport.build();
         RaftNode.Builder builder = RaftNode.builder()
                 .cluster("benchmark")
                 .id(setup.id())
                 .config(setup.config())
                 .stateMachine(machine)
                 .storage(FileStorage.on(new MeteredDisk(new NioDisk(setup.dir()), setup.meter())))
-                .transport(transport.build());
+                .transport(http);
         for (int i = 0; i < ports.size(); i++) {
             builder.member(i + 1, (tls.isPresent() ? "https" : "http") + "://127.0.0.1:" + ports.get(i));
         }
@@ -93,6 +96,21 @@ final class RaftServer implements Server {
                 node.snapshots().trigger().join();
                 yield "";
             }
+            case "pad" -> {
+                machine.padSnapshots(Integer.parseInt(words[1]));
+                yield "";
+            }
+            case "cover" ->
+                Long.toString(node.snapshots()
+                        .covering(node.status().appliedIndex())
+                        .join()
+                        .index());
+            case "snapshot-index" ->
+                Long.toString(node.snapshots().latest().map(SnapshotInfo::index).orElse(0L));
+            case "received" ->
+                Long.toString(http.links().stream()
+                        .mapToLong(link -> link.received().bytes())
+                        .sum());
             case "applied" -> Long.toString(node.status().appliedIndex());
             case "term" -> Long.toString(node.status().term());
             case "ready" -> Boolean.toString(node.health().ready());
