@@ -1,10 +1,14 @@
 package io.balsa.raft;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * When a node takes snapshots and how it sends them. Part of {@link RaftConfig}; immutable and validated when built.
+ *
+ * <p>The thresholds that are left unset adapt to the size of the state. A value that is set applies as it is, even if it equals the default.
  */
 public final class SnapshotConfig {
 
@@ -16,9 +20,9 @@ public final class SnapshotConfig {
     private final int minLogPercent;
     private final long trailingEntries;
     private final int chunkBytes;
-    private final boolean hasChunkBytes;
     private final long bytesPerSecond;
     private final boolean compress;
+    private final Set<String> explicitSettings;
 
     private SnapshotConfig(Builder builder) {
         everyEntries = builder.everyEntries;
@@ -26,9 +30,9 @@ public final class SnapshotConfig {
         minLogPercent = builder.minLogPercent;
         trailingEntries = builder.trailingEntries;
         chunkBytes = builder.chunkBytes;
-        hasChunkBytes = builder.hasChunkBytes;
         bytesPerSecond = builder.bytesPerSecond;
         compress = builder.compress;
+        explicitSettings = Set.copyOf(builder.explicitSettings);
     }
 
     /** The defaults. */
@@ -43,7 +47,8 @@ public final class SnapshotConfig {
 
     /**
      * The number of applied entries that triggers a snapshot; 0 disables this trigger. A busy node defers it up to
-     * twice this value. Default 100,000.
+     * twice this value. Default 100,000; the default also waits for {@link #minLogPercent}, and each node adds up to a quarter, so that the
+     * nodes take their snapshots at different times.
      */
     public long everyEntries() {
         return everyEntries;
@@ -51,16 +56,20 @@ public final class SnapshotConfig {
 
     /**
      * The applied entry bytes that trigger a snapshot; 0 disables this trigger. A busy node defers it up to twice this
-     * value. Default 64 MiB.
+     * value. Default 64 MiB, which adapts like the default of {@link #everyEntries}.
      */
     public long everyBytes() {
         return everyBytes;
     }
 
     /**
-     * For a database that {@linkplain DurableStateMachine#takesFullSnapshots takes full snapshots}: an automatic snapshot also
-     * waits until the applied entry bytes reach this percentage of the previous snapshot's size. Default 100; range 0 (no wait)
-     * to 1,000.
+     * The percentage of the previous snapshot's size that the applied entry bytes must reach before an automatic snapshot, so that
+     * snapshots cost in proportion to the writes. Range 0 (no wait) to 1,000.
+     *
+     * <p>For a database that {@linkplain DurableStateMachine#takesFullSnapshots takes full snapshots}, it delays both triggers, and the
+     * default is 100. Other {@linkplain FileSnapshots file sets} never wait. For any other state machine it delays only the triggers
+     * that are unset, and 33 applies by default. That wait also ends when the commands have taken 5 s to apply, or 1 s for each 64 MiB of
+     * the snapshot if that is longer, because a restart replays them. Each node adds up to a quarter to a default.
      */
     public int minLogPercent() {
         return minLogPercent;
@@ -68,7 +77,7 @@ public final class SnapshotConfig {
 
     /**
      * How many entries compaction keeps behind a snapshot, so that a slightly lagging follower needs no snapshot.
-     * Default 10,000.
+     * Default 10,000; the default grows to a fifth of a full snapshot's size, if the group has other members and its commands are fast.
      */
     public long trailingEntries() {
         return trailingEntries;
@@ -93,22 +102,30 @@ public final class SnapshotConfig {
         return chunkBytes;
     }
 
+    /**
+     * The names of the settings that were set, such as {@code everyEntries}. A {@link RaftConfig} sets {@code chunkBytes} in its own copy,
+     * from the memory budget.
+     */
+    public Set<String> explicitSettings() {
+        return explicitSettings;
+    }
+
     /** Whether the chunk size was set explicitly. */
     boolean hasChunkBytes() {
-        return hasChunkBytes;
+        return explicitSettings.contains("chunkBytes");
     }
 
     /** A copy with this chunk size. */
     SnapshotConfig withChunkBytes(int bytes) {
-        return builder()
-                .everyEntries(everyEntries)
-                .everyBytes(everyBytes)
-                .minLogPercent(minLogPercent)
-                .trailingEntries(trailingEntries)
-                .chunkBytes(bytes)
-                .bytesPerSecond(bytesPerSecond)
-                .compress(compress)
-                .build();
+        Builder copy = builder();
+        copy.everyEntries = everyEntries;
+        copy.everyBytes = everyBytes;
+        copy.minLogPercent = minLogPercent;
+        copy.trailingEntries = trailingEntries;
+        copy.bytesPerSecond = bytesPerSecond;
+        copy.compress = compress;
+        copy.explicitSettings.addAll(explicitSettings);
+        return copy.chunkBytes(bytes).build();
     }
 
     /** The snapshot transfer rate limit per follower; 0 for none. Default 64 MiB, about half of 1 Gbit/s. */
@@ -139,41 +156,40 @@ public final class SnapshotConfig {
         private int minLogPercent = 100;
         private long trailingEntries = 10_000;
         private int chunkBytes = MIB;
-        private boolean hasChunkBytes;
         private long bytesPerSecond = 64L * MIB;
         private boolean compress;
+        private final Set<String> explicitSettings = new HashSet<>();
 
         private Builder() {}
 
         /** Sets {@link SnapshotConfig#everyEntries}. */
         public Builder everyEntries(long everyEntries) {
             this.everyEntries = everyEntries;
-            return this;
+            return set("everyEntries");
         }
 
         /** Sets {@link SnapshotConfig#everyBytes}. */
         public Builder everyBytes(long everyBytes) {
             this.everyBytes = everyBytes;
-            return this;
+            return set("everyBytes");
         }
 
         /** Sets {@link SnapshotConfig#minLogPercent}. */
         public Builder minLogPercent(int minLogPercent) {
             this.minLogPercent = minLogPercent;
-            return this;
+            return set("minLogPercent");
         }
 
         /** Sets {@link SnapshotConfig#trailingEntries}. */
         public Builder trailingEntries(long trailingEntries) {
             this.trailingEntries = trailingEntries;
-            return this;
+            return set("trailingEntries");
         }
 
         /** Sets {@link SnapshotConfig#chunkBytes}. */
         public Builder chunkBytes(int chunkBytes) {
             this.chunkBytes = chunkBytes;
-            hasChunkBytes = true;
-            return this;
+            return set("chunkBytes");
         }
 
         /**
@@ -190,12 +206,17 @@ public final class SnapshotConfig {
         /** Sets {@link SnapshotConfig#bytesPerSecond}. */
         public Builder bytesPerSecond(long bytesPerSecond) {
             this.bytesPerSecond = bytesPerSecond;
-            return this;
+            return set("bytesPerSecond");
         }
 
         /** Sets {@link SnapshotConfig#compress}. */
         public Builder compress(boolean compress) {
             this.compress = compress;
+            return set("compress");
+        }
+
+        private Builder set(String setting) {
+            explicitSettings.add(setting);
             return this;
         }
 

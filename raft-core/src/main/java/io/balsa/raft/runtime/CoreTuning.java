@@ -55,7 +55,8 @@ final class CoreTuning {
                 config.maxSyncDelay().toNanos(),
                 config.silenceThreshold().toNanos(),
                 config.catchUpTimeout().toNanos(),
-                snapshots.trailingEntries(),
+                // By default, a restart keeps the entries that the last snapshot has left for absent members.
+                snapshots.explicitSettings().contains("trailingEntries") ? snapshots.trailingEntries() : Long.MAX_VALUE,
                 snapshots.chunkBytes(),
                 snapshots.bytesPerSecond(),
                 hosted,

@@ -766,11 +766,12 @@ final class ReplicaAssembly {
     }
 
     private LocalSnapshots localSnapshots() {
-        boolean copies = parts.stateMachine() instanceof DurableStateMachine machine && machine.takesFullSnapshots();
         SnapshotTrigger trigger = new SnapshotTrigger(
                 parts.config().snapshots(),
                 seams.clock(),
-                () -> copies ? publisher.newest().map(SnapshotInfo::sizeBytes).orElse(0L) : 0);
+                SnapshotTrigger.Kind.of(parts.stateMachine()),
+                parts.self(),
+                publisher::newestBytes);
         LocalSnapshots local =
                 new LocalSnapshots(parts.stateMachine(), replicated, trigger, snapshots, publisher, completer);
         local.refuseStateIf(placement::sharesStateMachine);

@@ -22,6 +22,7 @@ public final class AppliedPosition {
     private boolean knowsMembership;
     private long entries;
     private long bytes;
+    private long applyNanos;
 
     /** @param knowsInitial false on a joining node, which does not know the initial membership */
     public AppliedPosition(Membership initial, boolean knowsInitial) {
@@ -68,6 +69,15 @@ public final class AppliedPosition {
     /** The approximate size of the entries that {@link #entries} counts. */
     long bytes() {
         return bytes;
+    }
+
+    /** How long the state machine took for the entries that this process has applied. */
+    long applyNanos() {
+        return applyNanos;
+    }
+
+    void addApplyNanos(long nanos) {
+        applyNanos += nanos;
     }
 
     /** The entries of a run up to this index are applied. */

@@ -421,7 +421,7 @@ public final class ApplyAgent extends AbstractAgent {
         pace.onApplied(publishedIndex, 0);
         probe.onSnapshot(Probe.SnapshotStage.RESTORED, snapshot);
         if (restorer.hasReplaced()) {
-            snapshots.adopt(snapshot);
+            snapshots.adopt(snapshot, position);
         }
         for (PendingBatch batch = batches.peek();
                 batch != null && batch.firstIndex() <= snapshot.index();
@@ -559,7 +559,7 @@ public final class ApplyAgent extends AbstractAgent {
             probe.onApplying(run, slice.first(), slice.last());
             advance(slice, applyEach(run, slice.first(), slice.last()));
         }
-        pace.afterCommands();
+        position.addApplyNanos(pace.afterCommands());
         if (!home.hasTransactions() && !stopped) {
             complete(uncommitted);
             uncommitted.clear();

@@ -210,9 +210,11 @@ public final class ApplyPace {
         }
     }
 
-    /** The state machine has returned from the entries. A database commits next. */
-    void afterCommands() {
+    /** The state machine has returned from the entries. A database commits next. Returns the time that they took. */
+    long afterCommands() {
+        long sinceNanos = commandsUntilNanos;
         commandsUntilNanos = clock.nanoTime();
+        return commandsUntilNanos - sinceNanos;
     }
 
     /** The thread turns to queries, or to other groups. */

@@ -75,8 +75,8 @@ public final class LocalSnapshots {
     }
 
     /** Treats a snapshot that the state machine was restored from as if it had been taken here. */
-    void adopt(SnapshotInfo snapshot) {
-        writer.announce(snapshot, trigger.trailingEntries());
+    void adopt(SnapshotInfo snapshot, AppliedPosition position) {
+        writer.announce(snapshot, trigger.trailingEntries(position));
     }
 
     /**
@@ -169,6 +169,7 @@ public final class LocalSnapshots {
         underWay = true;
         long entries = position.entries();
         long bytes = position.bytes();
+        long applyNanos = position.applyNanos();
         SnapshotAgent.Label label =
                 new SnapshotAgent.Label(position.last(), position.membershipIndex(), position.membership());
         writer.take(new SnapshotAgent.Capture(
@@ -178,14 +179,14 @@ public final class LocalSnapshots {
                 result -> applyThread.accept(() -> {
                     underWay = false;
                     if (result.info().isPresent() && backup.isEmpty()) {
-                        trigger.taken(entries, bytes);
+                        trigger.taken(entries, bytes, applyNanos);
                         onTaken.run();
                     }
                     result.info().ifPresent(info -> completer.complete(future, info));
                     result.failure().ifPresent(failure -> failed(future, failure));
                     signalIdle();
                 }),
-                trigger.trailingEntries(),
+                trigger.trailingEntries(position),
                 backup.map(file -> new ExportSink(publisher.log().cluster(), label, file, future::isDone))));
     }
 

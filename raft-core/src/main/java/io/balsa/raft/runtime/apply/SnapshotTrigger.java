@@ -1,11 +1,19 @@
 package io.balsa.raft.runtime.apply;
 
+import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.FileSnapshots;
 import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.agent.Clock;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
-/** Decides when a snapshot is due, by entries or bytes. Defers it under load and backs off after a failure. */
+/**
+ * Decides when a snapshot is due, and how many entries stay behind it. Defers it under load and backs off after a failure. The settings
+ * that are unset follow the snapshot's size (ADR 161). Apply thread only.
+ */
 public final class SnapshotTrigger {
 
     private static final int HARD_LIMIT = 2; // a multiple of the configured threshold
@@ -14,29 +22,90 @@ public final class SnapshotTrigger {
     private static final int BACKLOG_PART = 16;
     private static final long MIN_BACKLOG = 16;
 
+    /** Below a database's default, because a restart replays the log. */
+    private static final int REPLAYED_LOG_PERCENT = 33;
+
+    private static final int TRAILING_PART = 5;
+
+    // A replay is short if it takes no longer than a restore at this rate, or than the minimum.
+    private static final double RESTORE_BYTES_PER_NANO = (64 << 20) / 1e9;
+    private static final long MIN_REPLAY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final double MAX_STAGGER = 0.25;
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L; // its multiples spread consecutive ids evenly
+
+    /** What a snapshot of the state machine writes. */
+    public enum Kind {
+        /** The files that have changed. */
+        INCREMENTAL,
+        /** The whole state. */
+        FULL,
+        /** A whole database, which needs no replay after a restart. */
+        DATABASE_COPY;
+
+        public static Kind of(StateMachine machine) {
+            if (machine instanceof DurableStateMachine database && database.takesFullSnapshots()) {
+                return DATABASE_COPY;
+            }
+            return machine instanceof FileSnapshots ? INCREMENTAL : FULL;
+        }
+    }
+
     private final Clock clock;
-    private final LongSupplier copiedBytes;
+    private final Kind kind;
+    private final LongSupplier snapshotBytes;
+    private final float stagger; // this node's factor for the defaults
+    private final float minLogPercent;
     private SnapshotConfig config;
-    private long entriesBefore; // the number of applied entries when the last snapshot was captured
+    private boolean hasExplicitEntries;
+    private boolean hasExplicitBytes;
+    // The counters of the applied position when the last snapshot was captured.
+    private long entriesBefore;
     private long bytesBefore;
+    private long nanosBefore;
     private int failures;
     private long pauseUntilNanos;
 
-    /** @param copiedBytes the newest snapshot's size if the database takes full copies, otherwise 0 */
-    public SnapshotTrigger(SnapshotConfig config, Clock clock, LongSupplier copiedBytes) {
-        this.copiedBytes = copiedBytes;
-        this.config = config;
+    /** @param snapshotBytes the newest snapshot's size; 0 if there is none */
+    public SnapshotTrigger(SnapshotConfig config, Clock clock, Kind kind, NodeId self, LongSupplier snapshotBytes) {
         this.clock = clock;
+        this.kind = kind;
+        this.snapshotBytes = snapshotBytes;
+        stagger = (float) (1 + MAX_STAGGER * ((self.value() * GOLDEN_RATIO) >>> 1) / 0x1p63);
+        minLogPercent = config.explicitSettings().contains("minLogPercent")
+                ? config.minLogPercent()
+                : stagger * (kind == Kind.FULL ? REPLAYED_LOG_PERCENT : config.minLogPercent());
+        this.config = config;
+        change(config);
     }
 
-    /** Changes the thresholds. The entries applied since the last snapshot count towards the new thresholds. */
+    /** Changes the three thresholds. The entries applied since the last snapshot count towards the new thresholds. */
     void change(SnapshotConfig next) {
         config = next;
+        hasExplicitEntries = next.explicitSettings().contains("everyEntries");
+        hasExplicitBytes = next.explicitSettings().contains("everyBytes");
     }
 
-    /** How many entries stay in the log although a snapshot covers them. */
-    long trailingEntries() {
-        return config.trailingEntries();
+    /**
+     * How many entries stay in the log behind a snapshot of this position, given the snapshot's size. Every node keeps them, because any
+     * voter may lead when an absent member returns. The entries since the last snapshot stand for the size and cost of older ones.
+     */
+    LongUnaryOperator trailingEntries(AppliedPosition position) {
+        long least = config.trailingEntries();
+        if (kind == Kind.INCREMENTAL
+                || config.explicitSettings().contains("trailingEntries")
+                || position.membership().members().size() == 1) {
+            return size -> least;
+        }
+        long entries = position.entries() - entriesBefore;
+        double bytes = Math.max(1, position.bytes() - bytesBefore);
+        double nanos = Math.max(1, position.applyNanos() - nanosBefore);
+        return size -> Math.max(
+                least, (long) (entries * Math.min(size / bytes / TRAILING_PART, shortReplayNanos(size) / nanos)));
+    }
+
+    private static long shortReplayNanos(long snapshotBytes) {
+        return Math.max(MIN_REPLAY_NANOS, (long) (snapshotBytes / RESTORE_BYTES_PER_NANO));
     }
 
     /** Whether the apply backlog justifies deferring a snapshot. */
@@ -56,14 +125,30 @@ public final class SnapshotTrigger {
     }
 
     boolean isReached(AppliedPosition position, int times) {
-        long grownBytes = position.bytes() - bytesBefore;
-        boolean over = isOver(position.entries() - entriesBefore, config.everyEntries(), times)
-                || isOver(grownBytes, config.everyBytes(), times);
-        return over && grownBytes >= copiedBytes.getAsLong() * config.minLogPercent() / 100;
+        boolean byEntries =
+                isOver(position.entries() - entriesBefore, config.everyEntries(), hasExplicitEntries, times);
+        boolean byBytes = isOver(position.bytes() - bytesBefore, config.everyBytes(), hasExplicitBytes, times);
+        if (!byEntries && !byBytes) {
+            return false;
+        }
+        return switch (kind) {
+            case INCREMENTAL -> true;
+            case DATABASE_COPY -> isInProportion(position);
+            case FULL ->
+                (byEntries && hasExplicitEntries)
+                        || (byBytes && hasExplicitBytes)
+                        || isInProportion(position)
+                        || position.applyNanos() - nanosBefore >= shortReplayNanos(snapshotBytes.getAsLong());
+        };
     }
 
-    private static boolean isOver(long count, long threshold, int times) {
-        return threshold > 0 && count / times >= threshold;
+    private boolean isOver(long count, long threshold, boolean explicit, int times) {
+        return threshold > 0
+                && (explicit || times > 1 ? count / times : (long) (count / (double) stagger)) >= threshold;
+    }
+
+    private boolean isInProportion(AppliedPosition position) {
+        return position.bytes() - bytesBefore >= (long) (snapshotBytes.getAsLong() * (double) minLogPercent / 100);
     }
 
     /** The time until the backoff ends. */
@@ -74,9 +159,10 @@ public final class SnapshotTrigger {
     }
 
     /** Records the counters at which a successful snapshot was captured. */
-    void taken(long entries, long bytes) {
+    void taken(long entries, long bytes, long applyNanos) {
         entriesBefore = entries;
         bytesBefore = bytes;
+        nanosBefore = applyNanos;
         failures = 0;
     }
 

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,7 @@ public final class SnapshotAgent extends AbstractAgent {
      * A captured state to write.
      *
      * @param whenDone receives the result on this agent's thread
-     * @param trailingEntries how many covered entries stay in the log
+     * @param trailingEntries how many covered entries stay in the log, given the snapshot's size
      * @param backup where to write it instead of the storage
      */
     public record Capture(
@@ -45,7 +46,7 @@ public final class SnapshotAgent extends AbstractAgent {
             List<SnapshotContent.Captured> sections,
             SnapshotWriter view,
             Consumer<Result> whenDone,
-            long trailingEntries,
+            LongUnaryOperator trailingEntries,
             Optional<SnapshotSink> backup) {}
 
     private final Storage storage;
@@ -100,8 +101,9 @@ public final class SnapshotAgent extends AbstractAgent {
     }
 
     /** Lets the core send this snapshot to followers, and compact the log up to it. Called by any thread. */
-    public void announce(SnapshotInfo snapshot, long trailingEntries) {
-        consensus.accept(new Input.SnapshotTaken(snapshot, trailingEntries, publisher.corruptIndex()));
+    public void announce(SnapshotInfo snapshot, LongUnaryOperator trailingEntries) {
+        consensus.accept(new Input.SnapshotTaken(
+                snapshot, trailingEntries.applyAsLong(snapshot.sizeBytes()), publisher.corruptIndex()));
     }
 
     /** Called by any thread; there is one at a time. */
@@ -269,9 +271,7 @@ public final class SnapshotAgent extends AbstractAgent {
         if (trial != null) {
             return Long.MAX_VALUE;
         }
-        return captures.isEmpty()
-                ? 0
-                : publisher.newest().map(SnapshotInfo::sizeBytes).orElse(0L);
+        return captures.isEmpty() ? 0 : publisher.newestBytes();
     }
 
     @Override

@@ -51,6 +51,12 @@ public final class SnapshotPublisher {
         return snapshot.isPresent() ? snapshot.get().index() : 0;
     }
 
+    /** The newest snapshot's size; 0 if there is none. */
+    public long newestBytes() {
+        Optional<SnapshotInfo> snapshot = newest;
+        return snapshot.isPresent() ? snapshot.get().sizeBytes() : 0;
+    }
+
     /** Sets the callback that runs after {@link #publish}. */
     public void whenPublished(Runnable action) {
         whenPublished = action;

@@ -16,8 +16,12 @@ import org.junit.jupiter.api.Test;
 class SnapshotTriggerTest {
 
     private final AppliedPosition position = new AppliedPosition(voters(1), true);
-    private final SnapshotTrigger trigger =
-            new SnapshotTrigger(SnapshotConfig.builder().everyEntries(10).build(), () -> this.nowNanos, () -> 0);
+    private final SnapshotTrigger trigger = new SnapshotTrigger(
+            SnapshotConfig.builder().everyEntries(10).build(),
+            () -> this.nowNanos,
+            SnapshotTrigger.Kind.FULL,
+            SteppedNode.ONE,
+            () -> 0);
     private long nowNanos = 1_000_000_000L;
 
     private void apply(int count) {
@@ -49,7 +53,7 @@ class SnapshotTriggerTest {
         apply(10);
         long entries = position.entries();
         apply(7);
-        trigger.taken(entries, position.bytes());
+        trigger.taken(entries, position.bytes(), 0);
         assertThat(trigger.isDue(position, false)).isFalse();
         apply(3);
         assertThat(trigger.isDue(position, false)).isTrue();
@@ -69,7 +73,7 @@ class SnapshotTriggerTest {
             pass(1);
             assertThat(trigger.isDue(position, false)).isTrue();
         }
-        trigger.taken(position.entries(), position.bytes());
+        trigger.taken(position.entries(), position.bytes(), 0);
         assertThat(trigger.nanosToDeadline(position)).isEqualTo(Long.MAX_VALUE);
     }
 

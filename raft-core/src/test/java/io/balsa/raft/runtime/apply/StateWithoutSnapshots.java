@@ -48,7 +48,12 @@ public final class StateWithoutSnapshots {
                 new LocalSnapshots(
                         stateMachine,
                         library,
-                        new SnapshotTrigger(SnapshotConfig.defaults(), () -> 0, () -> 0),
+                        new SnapshotTrigger(
+                                SnapshotConfig.defaults(),
+                                () -> 0,
+                                SnapshotTrigger.Kind.FULL,
+                                SteppedNode.ONE,
+                                () -> 0),
                         writer,
                         publisher,
                         new Completer(Runnable::run, Probe.NONE)),

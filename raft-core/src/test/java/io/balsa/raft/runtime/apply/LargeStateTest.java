@@ -1,0 +1,128 @@
+package io.balsa.raft.runtime.apply;
+
+import static io.balsa.raft.runtime.SteppedNode.voters;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.runtime.apply.SnapshotTrigger.Kind;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("With a state of 200 MB and commands of 100 bytes")
+class LargeStateTest {
+
+    private static final long STATE_BYTES = 200_000_000;
+    private static final int STEP = 5000;
+    private static final long CHEAP_NANOS = 1000;
+    private static final long SLOW_NANOS = 1_000_000;
+    private static final EntryRun RUN = EntryRun.of(1, 1, EntryKind.COMMAND, Collections.nCopies(STEP, new byte[100]));
+
+    private AppliedPosition position = new AppliedPosition(voters(1, 2, 3), true);
+
+    /** The settings pass through a {@link RaftConfig}, which copies them. */
+    private static SnapshotTrigger trigger(Kind kind, long id, UnaryOperator<SnapshotConfig.Builder> settings) {
+        SnapshotConfig given = settings.apply(SnapshotConfig.builder()).build();
+        SnapshotConfig copy = RaftConfig.builder().snapshots(given).build().snapshots();
+        return new SnapshotTrigger(copy, () -> 0, kind, NodeId.of(id), () -> STATE_BYTES);
+    }
+
+    private static SnapshotTrigger trigger(Kind kind, UnaryOperator<SnapshotConfig.Builder> settings) {
+        return trigger(kind, 1, settings);
+    }
+
+    private long entriesUntilDue(SnapshotTrigger trigger, long commandNanos) {
+        trigger.taken(position.entries(), position.bytes(), position.applyNanos());
+        long before = position.entries();
+        while (!trigger.isDue(position, false)) {
+            position.advance(RUN, position.index() + STEP);
+            position.addApplyNanos(STEP * commandNanos);
+        }
+        return position.entries() - before;
+    }
+
+    private long trailingEntries(SnapshotTrigger trigger, long commandNanos) {
+        entriesUntilDue(trigger, commandNanos);
+        return trigger.trailingEntries(position).applyAsLong(STATE_BYTES);
+    }
+
+    @Test
+    @DisplayName("a full snapshot writes two to four bytes for each byte of commands")
+    void costsInProportion() {
+        long entries = entriesUntilDue(trigger(Kind.FULL, defaults -> defaults), CHEAP_NANOS);
+
+        assertThat(STATE_BYTES / (100.0 * entries)).isBetween(2.0, 4.0);
+    }
+
+    @Test
+    @DisplayName("slow commands and incremental snapshots do not wait for the log to grow, but a database's copy does")
+    void waitsOnlyIfItPays() {
+        assertThat(entriesUntilDue(trigger(Kind.FULL, defaults -> defaults), SLOW_NANOS))
+                .isBetween(100_000L, 125_000L);
+        assertThat(entriesUntilDue(trigger(Kind.INCREMENTAL, defaults -> defaults), CHEAP_NANOS))
+                .isBetween(100_000L, 125_000L);
+        assertThat(entriesUntilDue(trigger(Kind.DATABASE_COPY, defaults -> defaults), SLOW_NANOS))
+                .isBetween(1_900_000L, 2_500_000L);
+    }
+
+    @Test
+    @DisplayName("the nodes take their snapshots at least 30,000 commands apart")
+    void nodesAreStaggered() {
+        List<Long> due = LongStream.rangeClosed(1, 3)
+                .mapToObj(id -> entriesUntilDue(trigger(Kind.FULL, id, defaults -> defaults), CHEAP_NANOS))
+                .sorted()
+                .toList();
+
+        assertThat(List.of(due.get(1) - due.get(0), due.get(2) - due.get(1))).allMatch(gap -> gap >= 30_000);
+    }
+
+    @Test
+    @DisplayName("a threshold that is set applies exactly, even if it equals the default")
+    void explicitThresholds() {
+        assertThat(entriesUntilDue(trigger(Kind.FULL, set -> set.everyEntries(100_000)), CHEAP_NANOS))
+                .isEqualTo(100_000);
+        assertThat(entriesUntilDue(trigger(Kind.FULL, set -> set.everyBytes(RUN.sizeBytes())), CHEAP_NANOS))
+                .isEqualTo(STEP);
+        assertThat(entriesUntilDue(trigger(Kind.FULL, set -> set.minLogPercent(0)), CHEAP_NANOS))
+                .isLessThanOrEqualTo(125_000);
+        assertThat(trailingEntries(trigger(Kind.FULL, set -> set.trailingEntries(10_000)), CHEAP_NANOS))
+                .isEqualTo(10_000);
+    }
+
+    @Test
+    @DisplayName("changing the thresholds of a running node keeps its minLogPercent")
+    void changeKeepsThePercentage() {
+        SnapshotTrigger trigger = trigger(Kind.DATABASE_COPY, set -> set.minLogPercent(0));
+
+        trigger.change(SnapshotConfig.builder().everyEntries(STEP).build());
+
+        assertThat(entriesUntilDue(trigger, CHEAP_NANOS)).isEqualTo(STEP);
+    }
+
+    @Test
+    @DisplayName("a fifth of the state stays in the log for absent members")
+    void keepsEntriesForAbsentMembers() {
+        long entries = trailingEntries(trigger(Kind.FULL, defaults -> defaults), CHEAP_NANOS);
+
+        assertThat(100 * entries).isBetween(STATE_BYTES / 6, STATE_BYTES / 5);
+    }
+
+    @Test
+    @DisplayName("no extra entries stay if a snapshot is the faster way to catch up, or if there is no other member")
+    void keepsNoEntriesInVain() {
+        assertThat(trailingEntries(trigger(Kind.FULL, defaults -> defaults), SLOW_NANOS))
+                .isEqualTo(10_000);
+        assertThat(trailingEntries(trigger(Kind.INCREMENTAL, defaults -> defaults), CHEAP_NANOS))
+                .isEqualTo(10_000);
+        position = new AppliedPosition(voters(1), true);
+        assertThat(trailingEntries(trigger(Kind.FULL, defaults -> defaults), CHEAP_NANOS))
+                .isEqualTo(10_000);
+    }
+}
