@@ -4,7 +4,7 @@ package io.balsa.raft.message;
  * Identifies a forwarded proposal uniquely among those that one follower forwards.
  *
  * @param incarnation a random number for the follower's incarnation, so that ids from before a restart never match
- * @param number the proposal's sequence number within that incarnation, from 1
+ * @param number the proposal's sequence number within that incarnation; positive and increasing, with gaps
  */
 public record ForwardId(long incarnation, long number) {
 

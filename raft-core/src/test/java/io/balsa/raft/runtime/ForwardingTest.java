@@ -259,6 +259,32 @@ class ForwardingTest {
     }
 
     @Test
+    @DisplayName(
+            "is appended after more restarts than the leader remembers, unlike a duplicate from a forgotten process")
+    void survivesManyRestarts() {
+        var unused = cluster.propose(follower, "first");
+        ForwardedProposal delayed = passedOn();
+        for (long process = 1; process <= 1100; process++) {
+            ForwardId id = new ForwardId(process, delayed.id().number() + process);
+            cluster.deliver(
+                    new ForwardedProposal(delayed.term(), id(follower), id(leader), id, EntryKind.COMMAND, bytes("x")));
+            cluster.settle();
+        }
+        cluster.stop(follower);
+        cluster.start(follower);
+        cluster.advance(Duration.ofMillis(500));
+
+        CompletableFuture<Applied> done = cluster.propose(follower, "last");
+        cluster.deliver(delayed);
+        cluster.advance(Duration.ofMillis(200));
+
+        assertThat(done).isCompleted();
+        assertThat(cluster.applied(leader)).hasSize(1102).containsOnlyOnce("first", "last");
+        assertThat(cluster.node(leader).status().term()).isEqualTo(delayed.term());
+        assertThat(lastFailure().reason()).isEqualTo(ForwardedFailure.Reason.UNKNOWN);
+    }
+
+    @Test
     @DisplayName("is not appended by a later leader, or by the same server in a later term, if it arrives late")
     void comesLate() {
         var unused = cluster.propose(follower, "x");

@@ -134,9 +134,9 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
             fail(request, ledByAnother ? Reason.NOT_LEADER : Reason.UNKNOWN, core.leader());
             return;
         }
-        switch (seen.add(request.from(), request.id())) {
+        switch (seen.add(request.from(), request.id(), core.membership())) {
             case SEEN -> {} // the first copy gets the reply
-            case NO_ROOM -> fail(request, Reason.OVERLOADED, Optional.empty());
+            case FORGOTTEN -> fail(request, Reason.UNKNOWN, Optional.empty());
             case NEW -> {
                 if (leads
                         && request.term() == term

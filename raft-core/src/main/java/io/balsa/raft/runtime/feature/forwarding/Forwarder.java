@@ -65,6 +65,9 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
     /** The apply agent does not report its progress, so a closing node looks at it this often. */
     private static final long FINISH_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /** More than the proposals that the leader is likely to refuse for each entry that it commits. */
+    private static final long NUMBERS_PER_ENTRY = 1024;
+
     private final RaftCore core;
     private final NodeId self;
     private final long incarnation;
@@ -84,6 +87,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
     private @Nullable Route route; // null while no leader is known
     private List<NodeId> gone = List.of(); // the peers that this cycle has reported as dead
     private long lastNumber;
+    private long leaderCommit; // as reported to this node, whose own log may be far behind
     private long lastResultIndex;
     private long polledNanos;
     private long patientUntilNanos; // a leader that replies in order is working through its queue
@@ -248,6 +252,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
     private void forward(List<Proposal> proposals, Route to, long nowNanos) {
         if (waiting.isEmpty()) {
             patientUntilNanos = nowNanos;
+            skipForgottenNumbers();
         }
         long before = lastNumber;
         if (!hold.isActive()) {
@@ -270,6 +275,14 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
         if (lastNumber != before) {
             sender.flush();
         }
+    }
+
+    /**
+     * The leader accepts a new incarnation only above the numbers of those that it has forgotten, so the numbers follow the log. After
+     * the jump, the leader drops any earlier proposal that was overtaken on the way.
+     */
+    private void skipForgottenNumbers() {
+        lastNumber = Math.max(lastNumber, Math.max(leaderCommit, core.commitIndex()) * NUMBERS_PER_ENTRY);
     }
 
     /** The leader cannot tell that a forwarded command is a remote client's, so this node's own pace decides. */
@@ -330,6 +343,9 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
                     && message.term() == current.term) {
                 current.onHeard(cycle.nowNanos());
             }
+            if (message instanceof AppendEntries append) {
+                leaderCommit = Math.max(leaderCommit, append.leaderCommit());
+            }
             return true;
         }
         return false;
@@ -380,6 +396,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
             if (isAboutLeadership(reply)) {
                 onRefused(reply, asked, failure, nowNanos);
             } else if (failure.outcome() == Outcome.UNKNOWN) {
+                skipForgottenNumbers(); // a busy node may always have a proposal in flight
                 endAsPossiblyApplied(number, asked.proposal);
                 fail(asked.proposal, failure);
             } else {

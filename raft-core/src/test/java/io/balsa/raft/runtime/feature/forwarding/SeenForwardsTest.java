@@ -2,6 +2,8 @@ package io.balsa.raft.runtime.feature.forwarding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.ForwardId;
 import io.balsa.raft.runtime.feature.forwarding.SeenForwards.Verdict;
@@ -17,11 +19,13 @@ class SeenForwardsTest {
 
     private static final NodeId TWO = NodeId.of(2);
     private static final NodeId THREE = NodeId.of(3);
+    private static final Membership MEMBERS = Membership.ofVoters(List.of(Member.of(2, "two"), Member.of(3, "three")));
+    private static final int RESTARTS = SeenForwards.MAX_FORMER_INCARNATIONS + 100;
 
     private final SeenForwards seen = new SeenForwards();
 
     private Verdict add(NodeId sender, long incarnation, long number) {
-        return seen.add(sender, new ForwardId(incarnation, number));
+        return seen.add(sender, new ForwardId(incarnation, number), MEMBERS);
     }
 
     @Test
@@ -73,17 +77,42 @@ class SeenForwardsTest {
     }
 
     @Test
-    @DisplayName("tracks a limited number of incarnations, evicts none, and refuses further ones")
-    void isBounded() {
-        for (long incarnation = 1; incarnation <= SeenForwards.MAX_INCARNATIONS; incarnation++) {
-            assertThat(add(TWO, incarnation, 1)).isEqualTo(Verdict.NEW);
+    @DisplayName("accepts any number of incarnations whose numbers rise, and none of their duplicates")
+    void forgetsFormerIncarnations() {
+        for (long incarnation = 1; incarnation <= RESTARTS; incarnation++) {
+            assertThat(add(TWO, incarnation, 10 * incarnation)).isEqualTo(Verdict.NEW);
         }
 
-        assertThat(add(TWO, 0, 1)).isEqualTo(Verdict.NO_ROOM);
-        assertThat(add(THREE, 1, 1)).isEqualTo(Verdict.NO_ROOM);
-        assertThat(add(TWO, 0, 1)).isEqualTo(Verdict.NO_ROOM);
-        assertThat(add(TWO, 1, 1)).isEqualTo(Verdict.SEEN);
-        assertThat(add(TWO, 1, 2)).isEqualTo(Verdict.NEW);
+        for (long incarnation = 1; incarnation <= RESTARTS; incarnation++) {
+            boolean isKept = incarnation >= RESTARTS - SeenForwards.MAX_FORMER_INCARNATIONS;
+            assertThat(add(TWO, incarnation, 10 * incarnation)).isEqualTo(isKept ? Verdict.SEEN : Verdict.FORGOTTEN);
+        }
+    }
+
+    @Test
+    @DisplayName("rejects the duplicates of a forgotten incarnation that has resumed with higher numbers")
+    void aForgottenIncarnationResumes() {
+        for (long incarnation = 1; incarnation <= RESTARTS; incarnation++) {
+            assertThat(add(TWO, incarnation, incarnation)).isEqualTo(Verdict.NEW);
+        }
+
+        assertThat(add(TWO, 1, 500)).isEqualTo(Verdict.NEW);
+
+        assertThat(add(TWO, 1, 1)).isEqualTo(Verdict.FORGOTTEN);
+    }
+
+    @Test
+    @DisplayName("forgets removed nodes, but never the latest incarnation of a member, however low its numbers are")
+    void keepsQuietMembers() {
+        assertThat(add(THREE, 7, 1)).isEqualTo(Verdict.NEW);
+
+        for (long removed = 10; removed < 10 + RESTARTS; removed++) {
+            assertThat(add(NodeId.of(removed), 7, removed)).isEqualTo(Verdict.NEW);
+        }
+
+        assertThat(add(NodeId.of(10), 7, 10)).isEqualTo(Verdict.FORGOTTEN);
+        assertThat(add(THREE, 7, 1)).isEqualTo(Verdict.SEEN);
+        assertThat(add(THREE, 7, 2)).isEqualTo(Verdict.NEW);
     }
 
     @Test
