@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.ClientAddresses;
 import io.balsa.raft.RaftHealth;
+import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -19,9 +20,11 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Exchanges the addresses at which the members serve clients (ADR 67). Thread-safe. */
 public final class ClientDirectory implements ClientAddresses {
@@ -33,13 +36,24 @@ public final class ClientDirectory implements ClientAddresses {
     private final Map<String, List<String>> failingTasks = new ConcurrentSkipListMap<>();
 
     /**
-     * @param members supplies the current members; it must return an empty collection while the transport is not
-     *     running
+     * @param members supplies the current members and their leader; it must return an empty collection while the
+     *     transport is not running
      */
     public ClientDirectory(NodeId self, Transport transport, Supplier<Collection<NodeId>> members) {
         this.self = self;
         this.transport = transport;
         this.members = members;
+    }
+
+    /** The members and the leader. A leader may be missing from a lagging node's membership, or be about to leave. */
+    static Collection<NodeId> membersOf(RaftStatus status) {
+        Set<NodeId> members = status.membership().members().keySet();
+        return status.leader()
+                .map(Member::id)
+                .filter(leader -> !members.isEmpty() && !members.contains(leader))
+                .<Collection<NodeId>>map(leader ->
+                        Stream.concat(members.stream(), Stream.of(leader)).toList())
+                .orElse(members);
     }
 
     @Override
@@ -53,7 +67,7 @@ public final class ClientDirectory implements ClientAddresses {
         if (current.isEmpty()) {
             return;
         }
-        addresses.keySet().removeIf(id -> !id.equals(self) && !current.contains(id));
+        forgetAllBut(current);
         for (NodeId peer : current) {
             if (!peer.equals(self)) {
                 send(peer, new AddressAnnouncement(address, !addresses.containsKey(peer)));
@@ -101,13 +115,23 @@ public final class ClientDirectory implements ClientAddresses {
     }
 
     private void learn(NodeId from, AddressAnnouncement announcement) {
-        if (addresses.containsKey(from) || addresses.size() < Membership.MAX_MEMBERS) {
+        Collection<NodeId> current = members.get();
+        // A removed node may keep running, and may never learn of its removal.
+        boolean isWanted = current.isEmpty() ? addresses.size() < Membership.MAX_MEMBERS : current.contains(from);
+        if (addresses.replace(from, announcement.address()) == null && isWanted) {
             addresses.put(from, announcement.address());
+            forgetAllBut(members.get()); // a node without an endpoint never announces
         }
         String own = addresses.get(self);
-        if (announcement.asksBack() && own != null && !members.get().isEmpty()) {
+        if (announcement.asksBack() && own != null && !current.isEmpty()) {
             send(from, new AddressAnnouncement(own, /* asksBack= */ false));
             transport.flush();
+        }
+    }
+
+    private void forgetAllBut(Collection<NodeId> current) {
+        if (!current.isEmpty()) {
+            addresses.keySet().removeIf(id -> !id.equals(self) && !current.contains(id));
         }
     }
 

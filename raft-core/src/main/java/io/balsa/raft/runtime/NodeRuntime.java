@@ -139,9 +139,7 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
         Supplier<ClientDirectory> clients = () -> new ClientDirectory(
                 parts.self(),
                 parts.transport(),
-                () -> state == State.RUNNING && !hasStopped()
-                        ? status().membership().members().keySet()
-                        : List.of());
+                () -> state == State.RUNNING && !hasStopped() ? ClientDirectory.membersOf(status()) : List.of());
         this.placement = Placement.of(parts, seams.hosting(), clients);
         this.leadership = new LeadershipNotifier(parts.self());
         this.recorder = new FlightRecorderProbe(parts.self());

@@ -37,7 +37,7 @@ final class Multiplexer implements Transport.Receiver {
                 routes,
                 parts.config().electionTimeout().toNanos());
         directory = new PeerDirectory(parts.self(), transport, liveness::isLive);
-        clients = new ClientDirectory(parts.self(), transport, directory::peers);
+        clients = new ClientDirectory(parts.self(), transport, directory::hosts);
         silentHosts = new SilentHostLog(parts);
         dropped = new DroppedFrameLog(parts.self(), seams.clock());
     }

@@ -52,6 +52,7 @@ final class PeerDirectory {
     private List<Member> announced = List.of();
     private boolean closed;
     private volatile List<NodeId> peers = List.of();
+    private volatile List<NodeId> hosts = List.of();
 
     PeerDirectory(NodeId self, Transport transport, Predicate<NodeId> isLive) {
         this.self = self;
@@ -102,6 +103,7 @@ final class PeerDirectory {
         List<Member> others =
                 chosen.stream().filter(member -> !member.id().equals(self)).toList();
         peers = others.stream().map(Member::id).toList();
+        hosts = List.copyOf(uses.keySet());
         transport.members(others);
     }
 
@@ -117,12 +119,17 @@ final class PeerDirectory {
     }
 
     /** Whether a running group names each of these hosts. */
-    synchronized boolean knowsAll(Collection<NodeId> hosts) {
-        return uses.keySet().containsAll(hosts);
+    synchronized boolean knowsAll(Collection<NodeId> ids) {
+        return uses.keySet().containsAll(ids);
     }
 
     List<NodeId> peers() {
         return peers;
+    }
+
+    /** The hosts that a running group names, including this one. */
+    List<NodeId> hosts() {
+        return hosts;
     }
 
     /** Throws an {@link IllegalArgumentException} if the host's groups know this member only at other addresses. */
@@ -167,5 +174,6 @@ final class PeerDirectory {
     synchronized void close() {
         closed = true;
         peers = List.of();
+        hosts = List.of();
     }
 }
