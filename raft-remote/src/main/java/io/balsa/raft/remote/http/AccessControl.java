@@ -10,6 +10,8 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
@@ -47,6 +49,9 @@ public final class AccessControl {
             Pattern.compile("(?i)(localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+])(:\\d+)?");
     private static final Set<Integer> DNS_AND_URI_NAMES = Set.of(2, 6);
     private static final Set<Right> ALL_RIGHTS = Set.of(Right.values());
+
+    /** Longer than a request and the idle time after it, for which servers keep a connection open. */
+    private static final Duration LAST_USE_BEFORE_EXPIRY = Duration.ofMinutes(1);
 
     /** Narrows granted rights by group. Called concurrently; must not block. */
     @FunctionalInterface
@@ -141,6 +146,17 @@ public final class AccessControl {
                     : new HttpProblem(403, "no rights are granted to the certificate of '" + grant.name + "'");
         }
         return new Caller(grant.name, rights, rule);
+    }
+
+    /** Whether the caller is identified by a certificate that may have expired by the connection's next request (ADR 165). */
+    boolean needsNewHandshake(Exchange exchange) {
+        return !grants.isEmpty()
+                && exchange.header("Authorization").isEmpty()
+                && exchange.certificate()
+                        .map(certificate -> certificate.getNotAfter().toInstant())
+                        .filter(expiry ->
+                                Instant.now().plus(LAST_USE_BEFORE_EXPIRY).isAfter(expiry))
+                        .isPresent();
     }
 
     private void checkConnection(Exchange exchange) {

@@ -65,9 +65,8 @@ public final class Router implements HttpHandler {
     public void serve(Exchange exchange) throws IOException {
         List<Runnable> releases = new ArrayList<>(2);
         try {
-            respond(exchange, releases)
-                    .with("X-Content-Type-Options", "nosniff")
-                    .sendTo(exchange);
+            Response response = respond(exchange, releases).with("X-Content-Type-Options", "nosniff");
+            (access.needsNewHandshake(exchange) ? response.with("Connection", "close") : response).sendTo(exchange);
         } finally {
             releases.forEach(Runnable::run);
         }

@@ -19,6 +19,11 @@ import java.util.Base64;
 public record TestCertificate(Path certificate, Path key) {
 
     public static TestCertificate create(Path directory, String name) throws GeneralSecurityException, IOException {
+        return create(directory, name, Instant.now().plusSeconds(3600));
+    }
+
+    public static TestCertificate create(Path directory, String name, Instant expiry)
+            throws GeneralSecurityException, IOException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(256);
         KeyPair keys = generator.generateKeyPair();
@@ -27,7 +32,7 @@ public record TestCertificate(Path certificate, Path key) {
         byte[] extensions = der(0xa3, der(0x30, der(0x30, der(0x06, new byte[] {0x55, 0x1d, 0x11}), der(0x04, names))));
         Instant now = Instant.now();
         X509Certificate signed = new CertificateTemplate(
-                        BigInteger.ONE, name, now.minusSeconds(3600), now.plusSeconds(3600), keys.getPublic())
+                        BigInteger.ONE, name, now.minusSeconds(3600), expiry, keys.getPublic())
                 .signedBy(name, keys.getPrivate(), extensions);
         return new TestCertificate(
                 pem(directory.resolve(name + ".pem"), "CERTIFICATE", signed.getEncoded()),
