@@ -146,7 +146,8 @@ public final class RemoteGroup implements ServiceChannel {
      * The history in which {@link #propose} returned this index. Indexes repeat after a restore, a forced membership or a
      * new bootstrap, and the latest history then counts: to keep an index for long, store this id with it at once.
      *
-     * @return empty if the index is outside the range that this client has received, or the endpoint named no history
+     * @return empty if the index is outside the range that this client has received, or the endpoint named no history. It may
+     *     also be empty once the group was deleted
      */
     public Optional<String> historyOf(long index) {
         long history = core.origins().historyOf(id, index);

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,9 @@ public final class ClientCore {
     private static final int MAX_DIRECT_REPLIES = 8;
     private static final int MAX_DIRECT_BYTES = 4 << 10;
 
+    /** Up to this many sessions are kept without asking whether their groups still exist. */
+    static final int UNCHECKED_SESSIONS = 256;
+
     /** A group's spare session carries the renewals that would have to wait in its ordinary one. */
     private record SessionKey(int group, boolean isSpare) {}
 
@@ -59,7 +63,7 @@ public final class ClientCore {
     private volatile boolean servesDirect;
 
     // Confined to the client's thread.
-    private final Map<SessionKey, GroupSession> sessions = new LinkedHashMap<>();
+    private final Map<SessionKey, GroupSession> sessions = new LinkedHashMap<>(); // in the order of their checks
     private final Set<GroupSession> active = new LinkedHashSet<>();
     private long tickDelayNanos; // of the scheduled tick; 0 if there is none
     private long lastTick;
@@ -119,8 +123,32 @@ public final class ClientCore {
     }
 
     private GroupSession sessionOf(SessionKey key) {
-        return sessions.computeIfAbsent(
-                key, absent -> new GroupSession(absent.group, settings, environment, delivery, origins));
+        GroupSession session = sessions.get(key);
+        if (session == null) {
+            // Two checks for each new session keep the table within twice the groups that exist (ADR 165).
+            for (int i = 0; i < 2 && sessions.size() >= UNCHECKED_SESSIONS; i++) {
+                checkOldestSession();
+            }
+            session = new GroupSession(key.group, settings, environment, delivery, origins);
+            sessions.put(key, session);
+        }
+        return session;
+    }
+
+    private void checkOldestSession() {
+        SessionKey key = sessions.keySet().iterator().next();
+        GroupSession session = Objects.requireNonNull(sessions.remove(key));
+        if (active.contains(session)) {
+            sessions.put(key, session);
+        } else if (session.isOpen()) {
+            sessions.put(key, session);
+            session.ifGroupIsDeleted(() -> {
+                if (!active.contains(session) && sessions.remove(key, session)) {
+                    origins.forget(key.group);
+                    delivery.forget(key.group);
+                }
+            });
+        }
     }
 
     /** Runs a query, or appends a session request at most once. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.remote.client;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -54,6 +55,9 @@ final class Delivery {
     /** Four of an endpoint's keep-alives. */
     private static final long MIN_WATCH_SILENCE_NANOS = SECONDS.toNanos(1);
 
+    /** A group's endpoint is forgotten after one or two such times without use, which costs its next request a redirect. */
+    static final long UNUSED_TARGET_NANOS = MINUTES.toNanos(10);
+
     private static final Set<Ending.Kind> REPLIED =
             EnumSet.of(Ending.Kind.COMPLETE, Ending.Kind.BUSY, Ending.Kind.TOO_LARGE);
 
@@ -80,6 +84,7 @@ final class Delivery {
 
     private int probes;
     private long lastBatchNanos;
+    private long targetsSearchedNanos;
 
     Delivery(ClientSettings settings, Environment environment, Responses responses, Directory directory) {
         this.settings = settings;
@@ -87,6 +92,7 @@ final class Delivery {
         this.responses = responses;
         this.directory = directory;
         silence = new SilenceDetector(settings, directory, this::probe);
+        targetsSearchedNanos = environment.nanoTime();
     }
 
     /** Exactly one of the callbacks runs, once, and never within this call. The operation leaves with a later flush. */
@@ -157,6 +163,7 @@ final class Delivery {
         }
         operation.state = Operation.State.QUEUED;
         operation.moves = target.moves;
+        target.isUsed = true;
         if (operation.parks()) {
             target.link.watches.enqueue(operation);
         } else {
@@ -273,6 +280,7 @@ final class Delivery {
     /** Asks one working and one failed endpoint for their directories, so that an idle client follows the cluster too. */
     void probe() {
         directory.prune(environment.nanoTime());
+        forgetUnusedTargets(environment.nanoTime());
         if (restNanos(environment.nanoTime()) > 0) {
             return; // the open response brings the directory, and its endpoint's cluster is busy
         }
@@ -283,6 +291,22 @@ final class Delivery {
             }
         }
         probes++;
+    }
+
+    private void forgetUnusedTargets(long nowNanos) {
+        if (nowNanos - targetsSearchedNanos >= UNUSED_TARGET_NANOS) {
+            targetsSearchedNanos = nowNanos;
+            for (Map<Integer, Target> table : List.of(targets, watchTargets)) {
+                table.values().removeIf(target -> !target.isUsed);
+                table.values().forEach(target -> target.isUsed = false);
+            }
+        }
+    }
+
+    /** Forgets the endpoints of a group. Its pending operations keep theirs. */
+    void forget(int group) {
+        targets.remove(group);
+        watchTargets.remove(group);
     }
 
     private void probe(Link link) {

@@ -19,6 +19,7 @@ import io.balsa.raft.session.SessionRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -317,6 +318,29 @@ final class GroupSession {
         }
         mostInFlight = 0;
         return false;
+    }
+
+    boolean isOpen() {
+        return session != null;
+    }
+
+    /**
+     * Asks whether the group of this open session was deleted. The request names a history that the group does not have, so a group that
+     * exists refuses it and appends nothing. If an endpoint cannot compare histories, it is an ordinary keep-alive.
+     */
+    void ifGroupIsDeleted(Runnable action) {
+        Session open = Objects.requireNonNull(session, "session");
+        delivery.submit(
+                itemOf(new SessionRequest.KeepAlive(open.id, open.sequences.acknowledgedUpTo()), ~open.history),
+                environment.nanoTime() + settings.attemptNanos(),
+                new CompletableFuture<Void>(),
+                result -> {},
+                failure -> {
+                    if (failure instanceof RequestRejectedException rejected
+                            && rejected.reason() == Reason.DELETED_GROUP) {
+                        action.run();
+                    }
+                });
     }
 
     /** Starts no more attempts. */

@@ -26,6 +26,10 @@ public final class IndexOrigins {
         }
     }
 
+    synchronized void forget(int group) {
+        groups.remove(group);
+    }
+
     /** The latest history whose range includes the index; {@link Item#UNBOUND} if there is none. */
     public synchronized long historyOf(int group, long index) {
         Deque<Range> ranges = groups.get(group);

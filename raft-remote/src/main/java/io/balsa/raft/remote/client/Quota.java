@@ -16,6 +16,7 @@ final class Quota {
 
     private static final int RESERVE_DIVISOR = 4;
     private static final int LIGHT_USE_DIVISOR = 64;
+    private static final int UNUSED_SHARES = 256;
 
     /** A group has one share for each of these. */
     enum Traffic {
@@ -46,13 +47,19 @@ final class Quota {
     private final Count requests = new Count();
     private final Count watches = new Count();
     private final Map<Key, Share> shares = new HashMap<>();
+    private int maxShares = UNUSED_SHARES;
 
     Quota(ClientSettings settings) {
         maxCalls = settings.maxPendingRequests();
         maxBytes = settings.maxPendingBytes();
     }
 
+    /** A share without calls may be dropped, so the caller must admit its call before it asks for another share. */
     Share shareOf(int group, Traffic traffic) {
+        if (shares.size() > maxShares) {
+            shares.values().removeIf(share -> share.own.calls.get() == 0);
+            maxShares = 2 * shares.size() + UNUSED_SHARES;
+        }
         return shares.computeIfAbsent(
                 new Key(group, traffic),
                 key -> key.traffic == Traffic.WATCHES

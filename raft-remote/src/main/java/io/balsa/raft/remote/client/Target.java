@@ -19,6 +19,9 @@ final class Target {
     Link link;
     int moves;
 
+    /** Whether an operation was sent here since the last search for unused targets. */
+    boolean isUsed;
+
     /** The leader that the current endpoint has named to a watch. */
     @Nullable
     Link leader;

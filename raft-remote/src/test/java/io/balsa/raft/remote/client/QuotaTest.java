@@ -33,6 +33,18 @@ class QuotaTest {
         assertThat(fill(1, Traffic.COMMANDS, 1000)).isOne();
     }
 
+    @Test
+    void onlySharesWithoutCallsAreDropped() {
+        Quota.Share unused = quota.shareOf(0, Traffic.READS);
+        Quota.Share used = quota.shareOf(1, Traffic.READS);
+        assertThat(used.admit(1)).isEmpty();
+
+        IntStream.range(2, 1000).forEach(group -> quota.shareOf(group, Traffic.READS));
+
+        assertThat(quota.shareOf(0, Traffic.READS)).isNotSameAs(unused);
+        assertThat(quota.shareOf(1, Traffic.READS)).isSameAs(used);
+    }
+
     private int fill(int group, Traffic traffic, int bytes) {
         int admitted = 0;
         while (quota.shareOf(group, traffic).admit(bytes).isEmpty()) {
