@@ -138,8 +138,7 @@ public final class RaftNodeAutoConfiguration {
         } else if (peers.secretFile() != null) {
             builder.tls(Tls.sharedSecret(Path.of(peers.secretFile())));
         } else if (peers.sslBundle() != null) {
-            builder.tls(
-                    Tls.context(bundles.getObject().getBundle(peers.sslBundle()).createSslContext()));
+            builder.tls(Tls.context(BundleContext.of(bundles.getObject(), peers.sslBundle())));
         } else if (peers.plaintext()) {
             builder.plainHttp();
         }

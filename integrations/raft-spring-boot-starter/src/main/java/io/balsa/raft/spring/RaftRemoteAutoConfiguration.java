@@ -103,7 +103,6 @@ public final class RaftRemoteAutoConfiguration {
     }
 
     private Optional<SSLContext> sslContext(@Nullable String bundle) {
-        return Optional.ofNullable(bundle)
-                .map(name -> bundles.getObject().getBundle(name).createSslContext());
+        return Optional.ofNullable(bundle).map(name -> BundleContext.of(bundles.getObject(), name));
     }
 }

@@ -49,6 +49,9 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundleRegistry;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -355,6 +358,30 @@ class StarterTest {
                     client.withPropertyValues("balsa.client.token=" + TOKEN)
                             .run(context -> assertThat(increment(context)).containsExactly(1));
                 });
+    }
+
+    @Test
+    @Tag("long")
+    @DisplayName("presents the certificate of an updated SSL bundle to new clients")
+    void followsAnUpdatedBundle() throws Exception {
+        String[] first = sslBundle(1, 1);
+        String[] renewed = sslBundle(2, 2);
+
+        node("balsa.endpoint.listen=127.0.0.1:0", "balsa.endpoint.ssl-bundle=test")
+                .withPropertyValues(first)
+                .run(server -> empty.withPropertyValues(renewed).run(other -> {
+                    SslBundle bundle = other.getBean(SslBundles.class).getBundle("test");
+                    server.getBean(SslBundleRegistry.class).updateBundle("test", bundle);
+
+                    try (RaftClient client = RaftClient.builder()
+                            .cluster("test")
+                            .seeds(server.getBean(RaftEndpoint.class).uri().toString())
+                            .tls(bundle.createSslContext())
+                            .build()) {
+                        assertThat(client.group(0).propose(new byte[1]).get().result())
+                                .containsExactly(1);
+                    }
+                }));
     }
 
     @Test
