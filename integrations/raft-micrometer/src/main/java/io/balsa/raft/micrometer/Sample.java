@@ -14,6 +14,7 @@ import io.balsa.raft.runtime.request.WrappedCalls;
 import io.balsa.raft.runtime.telemetry.Measured;
 import io.balsa.raft.runtime.telemetry.QueueGauges;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -29,12 +30,14 @@ final class Sample implements MetricVisitor {
     record Series(Kind kind, String name, String help, Map<String, String> labels) {}
 
     private final Map<Series, Double> values = new HashMap<>();
+    private final Set<String> memberIds = new HashSet<>();
     private final long takenNanos = System.nanoTime();
 
     Sample(RaftNode node) {
         node.metrics().accept(this);
         visitStateMachine(node, this);
         RaftStatus status = node.status();
+        status.membership().members().keySet().forEach(id -> memberIds.add(Long.toString(id.value())));
         for (RaftRole role : RaftRole.values()) {
             Map<String, String> labels = Map.of("role", role.name().toLowerCase(Locale.ROOT));
             gauge("raft_role", "1 for this node's current role", labels, role == status.role() ? 1 : 0);
@@ -103,6 +106,12 @@ final class Sample implements MetricVisitor {
 
     Set<Series> series() {
         return values.keySet();
+    }
+
+    /** Whether the series is about a peer that has left the membership. */
+    boolean isOfRemovedPeer(Series series) {
+        String peer = series.labels().get("peer");
+        return peer != null && !memberIds.contains(peer) && !values.containsKey(series);
     }
 
     /** NaN for a series that the node no longer reports, such as a peer's lag on a former leader. */

@@ -48,6 +48,10 @@ final class SampledMeters {
         try {
             sample = source.get();
             meters.forEach((registry, known) -> {
+                known.keySet().stream()
+                        .filter(sample::isOfRemovedPeer)
+                        .toList()
+                        .forEach(series -> registry.remove(Objects.requireNonNull(known.remove(series))));
                 for (Series series : sample.series()) {
                     known.computeIfAbsent(series, added -> register(added, registry));
                 }

@@ -90,6 +90,19 @@ class RaftMeterBinderTest {
     }
 
     @Test
+    @DisplayName("removes the meters of a peer that has left the membership")
+    void forgetsRemovedPeers() {
+        RaftNode leader = nodes.start(nodes.builder(1, 1).learner(2, "local:2"));
+        RaftMeterBinder binder = new RaftMeterBinder(leader);
+        binder.bindTo(registry);
+        await().until(() -> registry.scrape().contains("peer=\"2\""));
+
+        leader.membership().remove(2).join();
+
+        await().untilAsserted(() -> assertThat(registry.scrape()).doesNotContain("peer=\"2\""));
+    }
+
+    @Test
     @DisplayName("reports quarantine only for the node that diverged")
     void reportsQuarantine() {
         startCluster();

@@ -42,8 +42,10 @@ public final class QuorumWatch implements MessageFilter, InputObserver {
 
     @Override
     public boolean admits(Message message, Stamp stamp, Cycle cycle) {
-        if (core.membership().contains(message.from()) && !gone.contains(message.from())) {
-            running.add(message.from());
+        if (core.membership().contains(message.from())
+                && !gone.contains(message.from())
+                && running.add(message.from())) {
+            running.removeIf(peer -> !core.membership().contains(peer));
         }
         return true;
     }

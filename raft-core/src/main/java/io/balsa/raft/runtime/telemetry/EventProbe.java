@@ -91,6 +91,9 @@ public final class EventProbe implements Probe {
     public void onReady(RaftCore core, Ready ready) {
         roles.onReady(ready);
         log.onReady(ready);
+        if (isDetailed()) {
+            messages().onReady(ready);
+        }
         if (ready.snapshots().chunk().isPresent()) {
             onChunk(ready.snapshots().chunk().get());
         }

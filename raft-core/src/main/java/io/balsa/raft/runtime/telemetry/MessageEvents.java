@@ -1,7 +1,9 @@
 package io.balsa.raft.runtime.telemetry;
 
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Ready;
 import io.balsa.raft.event.ElectionEvent;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.event.MessageEvent;
@@ -59,6 +61,16 @@ final class MessageEvents {
     void onUnreachable(NodeId peer) {
         String last = lastSent.getOrDefault(peer, "none");
         emitter.emit(new MessageEvent.Failed(emitter.origin(), last, peer, "the connection closed"));
+    }
+
+    /** Forgets the peers that a change of the membership has removed. For the consensus agent. */
+    void onReady(Ready ready) {
+        for (Notice notice : ready.notices()) {
+            if (notice instanceof Notice.MembershipChanged changed) {
+                lastSent.keySet().retainAll(changed.membership().members().keySet());
+                denials.keySet().retainAll(changed.membership().members().keySet());
+            }
+        }
     }
 
     void onSending(Message message) {

@@ -173,6 +173,9 @@ public final class Meter implements Probe {
             Notice notice = ready.notices().get(i);
             if (notice instanceof Notice.RoleChanged changed) {
                 onRoleChanged(changed);
+            } else if (notice instanceof Notice.MembershipChanged changed) {
+                asked.keySet().retainAll(changed.membership().members().keySet());
+                roundTrips.keySet().retainAll(changed.membership().members().keySet());
             }
         }
     }

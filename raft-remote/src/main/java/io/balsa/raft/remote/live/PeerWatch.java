@@ -63,7 +63,9 @@ final class PeerWatch implements AutoCloseable {
             return;
         }
         Set<String> removed = new HashSet<>(shown);
-        for (MemberStatus member : node.members()) {
+        List<MemberStatus> members = node.members();
+        needCredentials.retainAll(members.stream().map(MemberStatus::id).toList());
+        for (MemberStatus member : members) {
             if (!member.id().equals(node.identity().node())) {
                 String name = NodeWatch.nameOf(member.id());
                 shown.add(name);

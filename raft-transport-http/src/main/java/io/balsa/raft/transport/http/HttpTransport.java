@@ -194,9 +194,10 @@ public final class HttpTransport implements Transport {
     public void checkAddress(String address) {
         if (!validAddresses.contains(address)) {
             var unused = Address.ofPeer(address, options.security().tls());
-            if (validAddresses.size() < MAX_VALID_ADDRESSES) {
-                validAddresses.add(address);
+            if (validAddresses.size() >= MAX_VALID_ADDRESSES) {
+                validAddresses.clear();
             }
+            validAddresses.add(address);
         }
     }
 

@@ -13,14 +13,15 @@ final class KnownStores {
 
     private static final int MAX_PEERS = 1024;
 
-    private final Map<NodeId, Long> stores = new LinkedHashMap<>();
+    private final Map<NodeId, Long> stores = new LinkedHashMap<>(); // least recently heard first
 
     /** Records a peer's store id, and returns whether it differs from the previous one. */
     synchronized boolean recordAndDetectChange(NodeIdentity peer) {
-        if (stores.size() >= MAX_PEERS && !stores.containsKey(peer.node())) {
-            return false;
+        Long known = stores.remove(peer.node());
+        if (stores.size() == MAX_PEERS) {
+            stores.remove(stores.keySet().iterator().next());
         }
-        Long known = stores.put(peer.node(), peer.storeId());
+        stores.put(peer.node(), peer.storeId());
         return known != null && known != peer.storeId();
     }
 }
