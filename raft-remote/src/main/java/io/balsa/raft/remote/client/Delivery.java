@@ -293,6 +293,10 @@ final class Delivery {
         probes++;
     }
 
+    private void probe(Link link) {
+        link.nextProbe().ifPresent(flight -> send(link, flight));
+    }
+
     private void forgetUnusedTargets(long nowNanos) {
         if (nowNanos - targetsSearchedNanos >= UNUSED_TARGET_NANOS) {
             targetsSearchedNanos = nowNanos;
@@ -307,10 +311,6 @@ final class Delivery {
     void forget(int group) {
         targets.remove(group);
         watchTargets.remove(group);
-    }
-
-    private void probe(Link link) {
-        link.nextProbe().ifPresent(flight -> send(link, flight));
     }
 
     private void send(Link link, Link.Flight flight) {
