@@ -213,9 +213,12 @@ public final class DiskRollbacks {
         return leader(group).isEmpty() && knowsOfLoss(victim, group);
     }
 
+    /** An empty server that has heard of a history also reports CANNOT_VOTE, but it does vote for a candidate with data. */
     private boolean knowsOfLoss(int id, int group) {
         return servers.node(id, group)
-                .filter(node -> node.health().has(RaftHealth.Kind.CANNOT_VOTE))
+                .filter(node -> node.health().problems().stream()
+                        .anyMatch(problem -> problem.kind() == RaftHealth.Kind.CANNOT_VOTE
+                                && problem.sentence().endsWith("do not stop another server")))
                 .isPresent();
     }
 
