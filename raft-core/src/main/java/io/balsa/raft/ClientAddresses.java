@@ -13,7 +13,8 @@ public interface ClientAddresses {
 
     /**
      * Sends this node's client address to the current members, if the node is running. Delivery is best effort, so
-     * repeat the call about once a second.
+     * repeat the call about once a second. A learner sends its address only to the voters. With each call, it also asks them
+     * for the addresses of a few other learners.
      *
      * @throws IllegalArgumentException if the address is blank or exceeds {@link Member#MAX_ADDRESS_LENGTH} bytes
      */

@@ -25,7 +25,7 @@ import java.util.Optional;
  *   <tr><td>an operator's RequestVote</td><td>that of a transfer</td><td>an empty log</td></tr>
  *   <tr><td>HistoryRefusal</td><td>PreVoteReply</td><td>a request term from 2^61; refused, with a stamp</td></tr>
  *   <tr><td>VersionReport</td><td>HashReply</td><td>the incarnation -2^63</td></tr>
- *   <tr><td>AddressAnnouncement</td><td>HashReply</td><td>group -100</td></tr>
+ *   <tr><td>AddressAnnouncement, AddressLookup</td><td>HashReply</td><td>group -100</td></tr>
  *   <tr><td>Greeting, GreetingReply</td><td>HashReply</td><td>group -101</td></tr>
  * </table>
  *
@@ -38,7 +38,7 @@ public final class ReleasedEncodings {
     /** The group in which hosts exchange bundles of their groups' frames. */
     public static final int BUNDLE_GROUP = -1;
 
-    /** The group of {@link AddressAnnouncement}s. */
+    /** The group of {@link AddressAnnouncement}s and {@link AddressLookup}s. */
     public static final int ADDRESS_GROUP = -100;
 
     /** The group of {@link JoinMessage}s. */
@@ -52,6 +52,7 @@ public final class ReleasedEncodings {
     private static final long VERSIONS = Long.MIN_VALUE;
     private static final long ADDRESS = 1;
     private static final long ADDRESS_AND_QUESTION = 2;
+    private static final long ADDRESS_LOOKUP = 3;
     private static final long GREETING = 1;
     private static final long GREETING_REPLY = 2;
 
@@ -152,6 +153,16 @@ public final class ReleasedEncodings {
                 new HashReply(0, from, to, kind, message.address().getBytes(UTF_8)));
     }
 
+    /** The payload of a frame of {@link #ADDRESS_GROUP}. The node's id takes the place of the term. */
+    public static List<ByteBuffer> encode(NodeId from, NodeId to, AddressLookup message) {
+        return MessageCodec.encode(new HashReply(
+                message.node().value(),
+                from,
+                to,
+                ADDRESS_LOOKUP,
+                message.address().getBytes(UTF_8)));
+    }
+
     /** The payload of a frame of {@link #JOIN_GROUP}. */
     public static List<ByteBuffer> encode(NodeId from, NodeId to, JoinMessage message) {
         return MessageCodec.encode(
@@ -174,6 +185,23 @@ public final class ReleasedEncodings {
         return kind == ADDRESS || kind == ADDRESS_AND_QUESTION
                 ? Optional.of(new AddressAnnouncement(new String(carrier.span(), UTF_8), kind == ADDRESS_AND_QUESTION))
                 : Optional.empty();
+    }
+
+    /**
+     * Decodes a frame of {@link #ADDRESS_GROUP}; empty if it is of another kind.
+     *
+     * @throws MalformedMessageException if the frame is invalid
+     */
+    public static Optional<AddressLookup> decodeLookup(ByteBuffer payload) {
+        HashReply carrier = carrierIn(payload);
+        if (carrier.incarnation() != ADDRESS_LOOKUP) {
+            return Optional.empty();
+        }
+        if (carrier.term() < 1 || carrier.span().length > Member.MAX_ADDRESS_LENGTH) {
+            throw new MalformedMessageException(
+                    "a client address of " + carrier.span().length + " bytes for node " + carrier.term());
+        }
+        return Optional.of(new AddressLookup(NodeId.of(carrier.term()), new String(carrier.span(), UTF_8)));
     }
 
     /**

@@ -9,6 +9,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AddressAnnouncement;
+import io.balsa.raft.message.AddressLookup;
 import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.message.ReleasedEncodings;
 import io.balsa.raft.transport.ForwardingReceiver;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -32,17 +34,22 @@ public final class ClientDirectory implements ClientAddresses {
     private final NodeId self;
     private final Transport transport;
     private final Supplier<Collection<NodeId>> members;
+    private final Supplier<Set<NodeId>> onDemand;
+    private final AtomicLong rounds = new AtomicLong();
     private final Map<NodeId, String> addresses = new ConcurrentSkipListMap<>();
     private final Map<String, List<String>> failingTasks = new ConcurrentSkipListMap<>();
 
     /**
      * @param members supplies the current members and their leader; it must return an empty collection while the
      *     transport is not running
+     * @param onDemand supplies the members to which this node has no standing link
      */
-    public ClientDirectory(NodeId self, Transport transport, Supplier<Collection<NodeId>> members) {
+    public ClientDirectory(
+            NodeId self, Transport transport, Supplier<Collection<NodeId>> members, Supplier<Set<NodeId>> onDemand) {
         this.self = self;
         this.transport = transport;
         this.members = members;
+        this.onDemand = onDemand;
     }
 
     /** The members and the leader. A leader may be missing from a lagging node's membership, or be about to leave. */
@@ -68,12 +75,22 @@ public final class ClientDirectory implements ClientAddresses {
             return;
         }
         forgetAllBut(current);
-        for (NodeId peer : current) {
-            if (!peer.equals(self)) {
-                send(peer, new AddressAnnouncement(address, !addresses.containsKey(peer)));
-            }
-        }
+        Set<NodeId> unlinked = onDemand.get();
+        List<NodeId> linked = current.stream()
+                .filter(peer -> !peer.equals(self) && !unlinked.contains(peer))
+                .toList();
+        linked.forEach(peer -> send(peer, new AddressAnnouncement(address, !addresses.containsKey(peer))));
+        lookUp(unlinked.stream().sorted().toList(), linked);
         transport.flush();
+    }
+
+    /** Asks each peer about one node, so that the traffic does not grow with the nodes. Each peer is asked about all in turn. */
+    private void lookUp(List<NodeId> nodes, List<NodeId> peers) {
+        long round = rounds.getAndIncrement();
+        for (int i = 0; i < peers.size() && !nodes.isEmpty(); i++) {
+            NodeId node = nodes.get(Math.floorMod(round + (long) i * nodes.size() / peers.size(), nodes.size()));
+            send(peers.get(i), new AddressLookup(node, ""));
+        }
     }
 
     @Override
@@ -107,6 +124,7 @@ public final class ClientDirectory implements ClientAddresses {
 
     private boolean receive(NodeId from, ByteBuffer payload) {
         try {
+            ReleasedEncodings.decodeLookup(payload.duplicate()).ifPresent(lookup -> onLookup(from, lookup));
             ReleasedEncodings.decodeAnnouncement(payload).ifPresent(announcement -> learn(from, announcement));
             return true;
         } catch (MalformedMessageException e) {
@@ -135,8 +153,28 @@ public final class ClientDirectory implements ClientAddresses {
         }
     }
 
+    private void onLookup(NodeId from, AddressLookup lookup) {
+        if (members.get().isEmpty()) {
+            return;
+        }
+        String known = addresses.get(lookup.node());
+        if (lookup.address().isEmpty() && known != null) {
+            send(from, new AddressLookup(lookup.node(), known));
+            transport.flush();
+        } else if (!lookup.address().isEmpty() && onDemand.get().contains(lookup.node())) {
+            learn(lookup.node(), new AddressAnnouncement(lookup.address(), /* asksBack= */ false));
+        }
+    }
+
     private void send(NodeId peer, AddressAnnouncement announcement) {
-        List<ByteBuffer> payload = ReleasedEncodings.encode(self, peer, announcement);
+        send(peer, ReleasedEncodings.encode(self, peer, announcement));
+    }
+
+    private void send(NodeId peer, AddressLookup lookup) {
+        send(peer, ReleasedEncodings.encode(self, peer, lookup));
+    }
+
+    private void send(NodeId peer, List<ByteBuffer> payload) {
         transport.send(peer, new Frame(ReleasedEncodings.ADDRESS_GROUP, Lane.URGENT, payload));
     }
 

@@ -44,6 +44,7 @@ import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Startup;
+import io.balsa.raft.runtime.consensus.LearnerLinks;
 import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.feature.watch.Watchable;
@@ -139,7 +140,8 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Dia
         Supplier<ClientDirectory> clients = () -> new ClientDirectory(
                 parts.self(),
                 parts.transport(),
-                () -> state == State.RUNNING && !hasStopped() ? ClientDirectory.membersOf(status()) : List.of());
+                () -> state == State.RUNNING && !hasStopped() ? ClientDirectory.membersOf(status()) : List.of(),
+                () -> LearnerLinks.onDemand(status().membership(), parts.self()));
         this.placement = Placement.of(parts, seams.hosting(), clients);
         this.leadership = new LeadershipNotifier(parts.self());
         this.recorder = new FlightRecorderProbe(parts.self());

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A transport that forwards every call to another. Extend it to wrap a transport, and override only the methods that you change. Unlike a
@@ -68,6 +69,11 @@ public abstract class ForwardingTransport implements Transport {
     @Override
     public void advertise(String address) {
         delegate.advertise(address);
+    }
+
+    @Override
+    public void connectOnDemand(Set<NodeId> peers) {
+        delegate.connectOnDemand(peers);
     }
 
     @Override

@@ -8,15 +8,17 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Carries frames between servers: one way, best effort. A transport never retransmits a frame, because Raft does that
  * itself.
  *
- * <p><b>Threads.</b> {@link #bind}, {@link #start}, {@link #advertise}, {@link #members} and {@link #close} are called
- * by one thread at a time. {@link #send} and {@link #flush} are called concurrently and must not block: on overflow,
- * drop and count the frame. {@code send}, {@code flush}, {@code advertise} and {@code members} may be called from
- * within {@link Receiver#onFrame}, so do not hold a lock that they need while calling the receiver.
+ * <p><b>Threads.</b> {@link #bind}, {@link #start}, {@link #advertise}, {@link #connectOnDemand}, {@link #members} and
+ * {@link #close} are called by one thread at a time. {@link #send} and {@link #flush} are called concurrently and must not
+ * block: on overflow, drop and count the frame. {@code send}, {@code flush}, {@code advertise}, {@code connectOnDemand} and
+ * {@code members} may be called from within {@link Receiver#onFrame}, so do not hold a lock that they need while calling the
+ * receiver.
  *
  * <p><b>Interrupts.</b> The thread that delivers a frame may run the node's consensus step, and so write to other
  * peers. An interrupt would close the connection being written to. So never interrupt a thread that calls the
@@ -109,6 +111,15 @@ public interface Transport extends AutoCloseable {
      * address. The default does nothing, which suffices only for a transport that can reply to any sender by other means.
      */
     default void advertise(String address) {}
+
+    /**
+     * Names the members with which this server rarely exchanges frames, such as a learner's fellow learners. A transport may
+     * then connect to such a member only for a frame, which it must queue meanwhile, and may close the link when it is idle.
+     * It should report that with {@link Receiver#onUnreachable}. The default ignores the hint, which costs only resources.
+     *
+     * @param peers replaces the earlier set, which is empty at first; a call of {@link #members} follows, and applies it
+     */
+    default void connectOnDemand(Set<NodeId> peers) {}
 
     /**
      * Sets the peers and their addresses. Called after {@link #start} and on every membership change. Links to removed

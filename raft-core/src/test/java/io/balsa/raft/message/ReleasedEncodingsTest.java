@@ -78,6 +78,25 @@ final class ReleasedEncodingsTest {
     }
 
     @Test
+    void anAddressLookupKeepsItsFrameAndIsNoAnnouncement() {
+        AddressLookup lookup = new AddressLookup(NodeId.of(9), "h:1");
+        String frame = HASH_REPLY.substring(0, 4) + "0000000000000009" + HASH_REPLY.substring(20) + "0000000000000003"
+                + "00000003683a31";
+
+        assertThat(hex(ReleasedEncodings.encode(ONE, TWO, lookup))).isEqualTo(frame);
+        assertThat(ReleasedEncodings.decodeLookup(bytes(frame))).contains(lookup);
+        assertThat(ReleasedEncodings.decodeAnnouncement(bytes(frame))).isEmpty();
+    }
+
+    @Test
+    void anAddressLookupForNoNodeIsMalformed() {
+        String frame = HASH_REPLY + "0000000000000003" + "00000000";
+
+        assertThatThrownBy(() -> ReleasedEncodings.decodeLookup(bytes(frame)))
+                .isInstanceOf(MalformedMessageException.class);
+    }
+
+    @Test
     void joinMessagesKeepTheirFrames() {
         String start = "0000000000000005" + "0000000000000006" + "01";
         String greeting = HASH_REPLY + "0000000000000001" + "00000061" + start + "0000000000000004" + "00000003613a31"

@@ -7,6 +7,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.core.PeerProgress;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
@@ -16,13 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
  * Keeps the transport's peer list current. The list holds the members, departing followers, and a leader that is not
  * yet in the local membership. Until this node is a member, the list also holds the seeds: the members that the node
- * was configured with.
+ * was configured with. {@link LearnerLinks} says which of them need no standing link.
  *
  * <p>Also advertises this node's address to peers whose membership is out of date. Runs on the consensus thread.
  */
@@ -42,6 +44,7 @@ public final class Peers {
     private Optional<NodeId> leader = Optional.empty();
     private List<NodeId> followers = List.of();
     private Optional<List<Member>> announced = Optional.empty();
+    private Set<NodeId> onDemand = Set.of();
 
     /**
      * Announces nothing yet.
@@ -165,10 +168,28 @@ public final class Peers {
         known.keySet().removeIf(id -> !named.containsKey(id) && !given.members().containsKey(id));
         List<Member> others = new ArrayList<>(named.values());
         others.replaceAll(overrides);
-        if (announced.isEmpty() || !others.equals(announced.get())) {
+        Set<NodeId> unneeded = unneededPeers();
+        if (announced.isEmpty() || !others.equals(announced.get()) || !unneeded.equals(onDemand)) {
             announced = Optional.of(List.copyOf(others));
+            onDemand = Set.copyOf(unneeded);
+            transport.connectOnDemand(onDemand);
             transport.members(announced.get());
         }
+    }
+
+    /**
+     * The leader may be a learner in a stale membership. A node that is not at its listed address is found only by the peers that
+     * it dials, so without a leader it dials them all.
+     */
+    private Set<NodeId> unneededPeers() {
+        boolean moved = own.isPresent() && !AddressReport.isSame(own.get().address(), advertised.orElse(""));
+        if (moved && leader.isEmpty()) {
+            return Set.of();
+        }
+        Set<NodeId> unneeded = LearnerLinks.onDemand(membership, self);
+        leader.ifPresent(unneeded::remove);
+        followers.forEach(unneeded::remove); // a leader that is being demoted still replicates
+        return unneeded;
     }
 
     public Optional<Member> member(NodeId id) {

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One group's view of the host's transport. */
@@ -22,6 +23,8 @@ final class GroupTransport implements Transport {
     private final NodeId self;
     private volatile @Nullable Receiver receiver;
     private volatile List<Member> peers = List.of();
+    private Set<NodeId> onDemand = Set.of();
+    private Set<NodeId> nextOnDemand = Set.of();
     private List<Member> own = List.of();
     private boolean closed; // a consensus cycle can outlast the close timeout
 
@@ -63,13 +66,19 @@ final class GroupTransport implements Transport {
     }
 
     @Override
+    public synchronized void connectOnDemand(Set<NodeId> members) {
+        nextOnDemand = Set.copyOf(members);
+    }
+
+    @Override
     public synchronized void members(Collection<Member> members) {
         if (closed) {
             return;
         }
-        List<Member> before = peers;
+        PeerDirectory.Listing before = new PeerDirectory.Listing(peers, onDemand);
         peers = List.copyOf(members);
-        shared.directory.replace(before, peers);
+        onDemand = nextOnDemand;
+        shared.directory.replace(before, new PeerDirectory.Listing(peers, onDemand));
     }
 
     @Override

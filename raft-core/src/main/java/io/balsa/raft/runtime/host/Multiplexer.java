@@ -37,7 +37,7 @@ final class Multiplexer implements Transport.Receiver {
                 routes,
                 parts.config().electionTimeout().toNanos());
         directory = new PeerDirectory(parts.self(), transport, liveness::isLive);
-        clients = new ClientDirectory(parts.self(), transport, directory::hosts);
+        clients = new ClientDirectory(parts.self(), transport, directory::hosts, directory::onDemand);
         silentHosts = new SilentHostLog(parts);
         dropped = new DroppedFrameLog(parts.self(), seams.clock());
     }
@@ -58,10 +58,10 @@ final class Multiplexer implements Transport.Receiver {
     }
 
     void beat(Liveness.Condition own) {
-        directory.peers().forEach(liveness::use);
+        directory.linked().forEach(liveness::use);
         liveness.tick(own);
         bundler.flush();
-        silentHosts.poll(directory.peers(), liveness);
+        silentHosts.poll(directory.linked(), liveness);
     }
 
     @Override

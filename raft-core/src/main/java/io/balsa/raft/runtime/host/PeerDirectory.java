@@ -8,22 +8,28 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Merges the groups' peer lists into the transport's. While groups disagree about an address, as during a move, the address that
  * most of them name is used. An address that no group has a voter at may be mistyped: it yields to a voter's and, while the host
- * cannot be reached, to a newer one. Thread-safe.
+ * cannot be reached, to a newer one. A host has a standing link if any group needs one. Thread-safe.
  */
 final class PeerDirectory {
+
+    /** One group's members, and those of them to which the group needs no standing link. */
+    record Listing(Collection<Member> members, Set<NodeId> onDemand) {}
 
     /** How many groups name each address of one host. */
     private static final class Addresses {
         private final SortedMap<String, Integer> all = new TreeMap<>();
         private final SortedMap<String, Integer> proven = new TreeMap<>(); // by a member whose store is known
         private String correction = "";
+        private int standing; // the groups that need a standing link
 
         void count(Member member, int change) {
             add(all, member.address(), change);
@@ -53,6 +59,8 @@ final class PeerDirectory {
     private boolean closed;
     private volatile List<NodeId> peers = List.of();
     private volatile List<NodeId> hosts = List.of();
+    private volatile List<NodeId> linked = List.of();
+    private volatile Set<NodeId> onDemand = Set.of();
 
     PeerDirectory(NodeId self, Transport transport, Predicate<NodeId> isLive) {
         this.self = self;
@@ -62,8 +70,12 @@ final class PeerDirectory {
 
     /** One group has replaced these members, which may include this host. */
     void replace(Collection<Member> before, Collection<Member> after) {
+        replace(new Listing(before, Set.of()), new Listing(after, Set.of()));
+    }
+
+    void replace(Listing before, Listing after) {
         List<Member> unreached = new ArrayList<>();
-        for (Member member : after) {
+        for (Member member : after.members()) {
             if (!isLive.test(member.id())) {
                 unreached.add(member);
             }
@@ -71,7 +83,7 @@ final class PeerDirectory {
         replace(before, after, unreached);
     }
 
-    private synchronized void replace(Collection<Member> before, Collection<Member> after, List<Member> unreached) {
+    private synchronized void replace(Listing before, Listing after, List<Member> unreached) {
         for (Member member : unreached) {
             Addresses known = uses.get(member.id());
             if (known != null && !known.all.containsKey(member.address())) {
@@ -79,11 +91,11 @@ final class PeerDirectory {
             }
         }
         boolean mayChange = false;
-        for (Member member : after) {
-            mayChange |= count(member, 1);
+        for (Member member : after.members()) {
+            mayChange |= count(member, after, 1);
         }
-        for (Member member : before) {
-            mayChange |= count(member, -1);
+        for (Member member : before.members()) {
+            mayChange |= count(member, before, -1);
         }
         if (mayChange) {
             announce();
@@ -93,7 +105,11 @@ final class PeerDirectory {
     private void announce() {
         List<Member> chosen = new ArrayList<>();
         uses.forEach((id, addresses) -> chosen.add(new Member(id, addresses.choose())));
-        if (closed || chosen.equals(announced)) {
+        Set<NodeId> unneeded = uses.entrySet().stream()
+                .filter(host -> host.getValue().standing == 0)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toUnmodifiableSet());
+        if (closed || (chosen.equals(announced) && unneeded.equals(onDemand))) {
             return;
         }
         chosen.stream()
@@ -104,18 +120,23 @@ final class PeerDirectory {
                 chosen.stream().filter(member -> !member.id().equals(self)).toList();
         peers = others.stream().map(Member::id).toList();
         hosts = List.copyOf(uses.keySet());
+        linked = peers.stream().filter(peer -> !unneeded.contains(peer)).toList();
+        onDemand = unneeded;
+        transport.connectOnDemand(unneeded);
         transport.members(others);
     }
 
-    /** Returns whether the host's address may have changed. It has not if all groups agree on it, before and after. */
-    private boolean count(Member member, int change) {
+    /** Returns whether the host's link may have changed. Its address has not if all groups agree on it, before and after. */
+    private boolean count(Member member, Listing listing, int change) {
         Addresses addresses = uses.computeIfAbsent(member.id(), id -> new Addresses());
         int before = addresses.all.size();
+        boolean wasStanding = addresses.standing > 0;
         addresses.count(member, change);
+        addresses.standing += listing.onDemand().contains(member.id()) ? 0 : change;
         if (addresses.all.isEmpty()) {
             uses.remove(member.id());
         }
-        return before != 1 || addresses.all.size() != 1;
+        return before != 1 || addresses.all.size() != 1 || wasStanding != (addresses.standing > 0);
     }
 
     /** Whether a running group names each of these hosts. */
@@ -130,6 +151,16 @@ final class PeerDirectory {
     /** The hosts that a running group names, including this one. */
     List<NodeId> hosts() {
         return hosts;
+    }
+
+    /** The peers to which some group needs a standing link. */
+    List<NodeId> linked() {
+        return linked;
+    }
+
+    /** The other peers, in no particular order. */
+    Set<NodeId> onDemand() {
+        return onDemand;
     }
 
     /** Throws an {@link IllegalArgumentException} if the host's groups know this member only at other addresses. */
@@ -175,5 +206,6 @@ final class PeerDirectory {
         closed = true;
         peers = List.of();
         hosts = List.of();
+        linked = List.of();
     }
 }

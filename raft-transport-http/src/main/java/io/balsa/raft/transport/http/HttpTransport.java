@@ -248,6 +248,14 @@ public final class HttpTransport implements Transport {
     }
 
     @Override
+    public void connectOnDemand(Set<NodeId> peers) {
+        RunningTransport current = running;
+        if (current != null) {
+            current.links().connectOnDemand(peers);
+        }
+    }
+
+    @Override
     public void members(Collection<Member> peers) {
         RunningTransport current = running;
         if (current != null) {
@@ -318,7 +326,10 @@ public final class HttpTransport implements Transport {
         return address;
     }
 
-    /** The status of the link to each member, sorted by id; empty unless the transport is running. Thread-safe. */
+    /**
+     * The status of the link to each member, sorted by id; empty unless the transport is running. A member that is
+     * {@linkplain #connectOnDemand connected on demand} appears only while it has a link. Thread-safe.
+     */
     public List<LinkStatus> links() {
         RunningTransport current = running;
         return current == null ? List.of() : current.links().status();

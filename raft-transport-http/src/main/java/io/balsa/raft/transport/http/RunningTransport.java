@@ -46,7 +46,7 @@ final class RunningTransport {
     private static final long MAX_CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
     private static final long MAX_TIMER_CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** A link to a non-member is closed after it was unused for at least this many silence timeouts. */
+    /** A link that was opened on demand is closed after it was unused for at least this many silence timeouts. */
     private static final int IDLE_LINK_SILENCE_TIMEOUTS = 10;
 
     private final NodeIdentity self;
@@ -107,8 +107,8 @@ final class RunningTransport {
         RefusalLog refusals = new RefusalLog(self.node());
         tls.ifPresent(layer -> layer.startAs(self, refusals::onRefused));
         ConnectionCheck check = new ConnectionCheck(tls, options.security().plainAllowed());
-        ApplicationExecutor executor = new ApplicationExecutor(
-                self.node(), options.executorThreads(), () -> links.status().size());
+        ApplicationExecutor executor =
+                new ApplicationExecutor(self.node(), options.executorThreads(), links::memberCount);
         HelloHandler hello = new HelloHandler(
                 self,
                 options.protocols(),

@@ -15,6 +15,7 @@ import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.LearnerLinks;
 import io.balsa.raft.runtime.consensus.MessageFilter;
 import io.balsa.raft.runtime.consensus.Stamp;
 import java.util.Set;
@@ -65,6 +66,7 @@ public final class RemovalMonitor implements Duty, MessageFilter {
     private boolean retired;
     private long pauseNanos; // the pause between inquiries; 0 while no inquiry is due
     private long inquiryNanos;
+    private int turn;
 
     public RemovalMonitor(RaftCore core, Sender sender, RaftConfig config) {
         this.core = core;
@@ -172,7 +174,7 @@ public final class RemovalMonitor implements Duty, MessageFilter {
             pauseNanos = FIRST_PAUSE_TIMEOUTS * timeoutNanos;
             inquiryNanos = nowNanos + pauseNanos;
         } else if (nowNanos - inquiryNanos >= 0) {
-            inquire(RemovalInquiry.nonceOf(0));
+            inquire(RemovalInquiry.nonceOf(0), LearnerLinks.contacts(core.membership(), core.self(), turn++));
             inquiryNanos = nowNanos + pauseNanos;
             pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_TIMEOUTS * timeoutNanos);
         }
@@ -186,7 +188,7 @@ public final class RemovalMonitor implements Duty, MessageFilter {
         } else if (late || isStaying(running)) {
             finish(false);
         } else if (nowNanos - running.repeatNanos >= 0) {
-            inquire(running.nonce);
+            inquire(running.nonce, core.membership().members().keySet());
             running.repeatNanos = nowNanos + intervalNanos;
         }
     }
@@ -231,8 +233,8 @@ public final class RemovalMonitor implements Duty, MessageFilter {
                         .isPresent();
     }
 
-    private void inquire(long nonce) {
-        Set<NodeId> peers = new TreeSet<>(core.membership().members().keySet());
+    private void inquire(long nonce, Set<NodeId> members) {
+        Set<NodeId> peers = new TreeSet<>(members);
         core.leader().ifPresent(peers::add);
         peers.remove(core.self());
         peers.forEach(peer -> sender.send(new RemovalInquiry(core.self(), peer, nonce)));

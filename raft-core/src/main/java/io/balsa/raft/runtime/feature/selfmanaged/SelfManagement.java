@@ -22,6 +22,7 @@ import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.consensus.AdminRequests;
 import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.LearnerLinks;
 import io.balsa.raft.runtime.consensus.MessageFilter;
 import io.balsa.raft.runtime.consensus.Peers;
 import io.balsa.raft.runtime.consensus.Stamp;
@@ -51,6 +52,9 @@ public final class SelfManagement implements Duty, MessageFilter {
 
     private static final int GREETINGS_PER_TIMEOUT = 4;
 
+    /** A link to another learner outlasts its last greeting, so a learner moves on to the next ones slowly. */
+    private static final int GREETINGS_PER_TURN = 2 * GREETINGS_PER_TIMEOUT;
+
     private static final Problem PAUSED = new Problem(
             Kind.POLICY_PAUSED,
             "the membership policy is paused, so no node is added, replaced or removed until it is resumed");
@@ -79,6 +83,7 @@ public final class SelfManagement implements Duty, MessageFilter {
     private final Inbox<Received> inbox = new Inbox<>();
     private final AtomicInteger queued = new AtomicInteger();
     private long nextGreetingNanos;
+    private long greetings;
     private volatile List<Problem> problems = List.of();
 
     /** @param divergences the members that are known to have diverged, which the policy does not promote */
@@ -197,7 +202,10 @@ public final class SelfManagement implements Duty, MessageFilter {
         nextGreetingNanos = nowNanos + intervalNanos;
         Set<NodeId> others = new TreeSet<>(parts.initialMembership().members().keySet());
         if (awaitsAnswers()) {
-            others.addAll(core.membership().members().keySet());
+            others.addAll(
+                    survey.isActive() || survey.lacksStoreIds()
+                            ? core.membership().members().keySet()
+                            : LearnerLinks.contacts(core.membership(), self.id(), greetings++ / GREETINGS_PER_TURN));
             survey.laterSurvivor().ifPresent(others::add);
         } else if (core.role() == RaftRole.LEADER) {
             others.removeAll(core.membership().members().keySet());

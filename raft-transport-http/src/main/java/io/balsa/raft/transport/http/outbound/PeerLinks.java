@@ -16,6 +16,7 @@ import io.balsa.raft.transport.http.wire.ListedPeers;
 import io.balsa.raft.transport.http.wire.StreamKind;
 import io.balsa.raft.transport.http.wire.StreamListener;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -31,8 +32,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The outbound links of a transport. Every member has one. A non-member that advertised its address gets a link when
- * the first frame is sent to it, and that link is closed when idle.
+ * The outbound links of a transport. A member has a standing one, unless it is connected on demand. Such a member,
+ * or a non-member that advertised its address, gets a link when the first frame is sent to it. That link is closed when idle.
  *
  * <p>Thread-safe. Sending over an existing link takes no lock.
  */
@@ -50,11 +51,16 @@ public final class PeerLinks implements StreamListener, ListedPeers {
     private final Set<NodeId> identifying = ConcurrentHashMap.newKeySet();
     private volatile Map<NodeId, String> listed = Map.of();
     private volatile PeerLink[] linksToFlush = {};
+    private Set<NodeId> onDemand = Set.of(); // guarded by this
 
     public PeerLinks(LinkServices services) {
         this.services = services;
         this.self = services.self().node();
         this.addresses = services.addresses();
+    }
+
+    public synchronized void connectOnDemand(Set<NodeId> peers) {
+        onDemand = Set.copyOf(peers);
     }
 
     public synchronized void members(Collection<Member> peers) {
@@ -67,7 +73,15 @@ public final class PeerLinks implements StreamListener, ListedPeers {
         addresses.members(usable);
         listed = usable.stream().collect(Collectors.toMap(Member::id, Member::address, (first, last) -> last));
         removeIf(peer -> before.contains(peer) ? !addresses.isMember(peer) : hasNoAddress(peer));
-        usable.forEach(peer -> services.addressOf(peer.id()).ifPresent(address -> linkMember(peer.id(), address)));
+        usable.stream()
+                .map(Member::id)
+                .filter(peer -> !onDemand.contains(peer) || links.containsKey(peer))
+                .forEach(peer -> services.addressOf(peer).ifPresent(address -> linkMember(peer, address)));
+    }
+
+    /** The number of other members, with or without a link. */
+    public int memberCount() {
+        return listed.size();
     }
 
     /** The member's address in canonical form. If it is unusable, returns the member's previous address. */
@@ -166,17 +180,26 @@ public final class PeerLinks implements StreamListener, ListedPeers {
         return addresses.addressOf(peer).isEmpty();
     }
 
-    /** On the timer thread: ends the links to non-members that were not used since the last call. */
+    /**
+     * On the timer thread: ends the links that are not standing and were not used since the last call. The receiver must hear of
+     * that, because a member may now restart unnoticed, even with another release.
+     */
     public void endUnused() {
-        removeIf(peer -> !addresses.isMember(peer)
-                && !Objects.requireNonNull(links.get(peer)).wasUsedSinceLastCheck());
+        removeIf(peer -> (!addresses.isMember(peer) || onDemand.contains(peer))
+                        && !Objects.requireNonNull(links.get(peer)).wasUsedSinceLastCheck())
+                .stream()
+                .filter(addresses::isMember)
+                .forEach(services.receiver()::onUnreachable);
     }
 
-    private synchronized void removeIf(Predicate<NodeId> condition) {
+    /** Returns the peers whose links have ended. */
+    private synchronized List<NodeId> removeIf(Predicate<NodeId> condition) {
+        List<NodeId> removed = new ArrayList<>();
         links.forEach((peer, link) -> {
             if (condition.test(peer)) {
                 closing.add(link);
                 links.remove(peer);
+                removed.add(peer);
                 services.timer().execute(() -> {
                     link.forEachStream(OutboundLink::end);
                     closing.remove(link);
@@ -184,6 +207,7 @@ public final class PeerLinks implements StreamListener, ListedPeers {
             }
         });
         linksToFlush = links.values().toArray(PeerLink[]::new);
+        return removed;
     }
 
     public void send(NodeId to, Frame frame) {
