@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -27,6 +28,7 @@ public final class DialingTransport extends ForwardingTransport {
     private static final long SILENCE_TIMEOUT = 1000 * MILLISECOND;
     private static final long REQUEST_TIMEOUT = 2000 * MILLISECOND;
     private static final long MAX_HANDSHAKE = 30 * MILLISECOND;
+    private static final long IDLE_LINK = 10 * SILENCE_TIMEOUT;
     private static final long NAME_CACHE = 30_000 * MILLISECOND;
 
     /** Without faults, every link to an unchanged IP address is open after this time. */
@@ -41,6 +43,7 @@ public final class DialingTransport extends ForwardingTransport {
     private final Map<NodeId, Link> links = new TreeMap<>();
     private final Map<NodeId, Lookup> lookups = new TreeMap<>();
     private List<NodeId> members = List.of();
+    private Set<NodeId> onDemand = Set.of();
 
     private boolean closed;
 
@@ -75,9 +78,16 @@ public final class DialingTransport extends ForwardingTransport {
 
     private void tick() {
         if (isRunning()) {
+            links.values().removeIf(Link::isIdle);
             links.values().forEach(Link::checkStream);
             world.in(KEEP_ALIVE_INTERVAL, this::tick);
         }
+    }
+
+    @Override
+    public void connectOnDemand(Set<NodeId> peers) {
+        super.connectOnDemand(peers);
+        onDemand = peers;
     }
 
     @Override
@@ -86,7 +96,7 @@ public final class DialingTransport extends ForwardingTransport {
         List<NodeId> before = members;
         members = peers.stream().map(Member::id).toList();
         links.keySet().removeIf(peer -> before.contains(peer) && !members.contains(peer));
-        members.forEach(this::linkTo);
+        members.stream().filter(peer -> !onDemand.contains(peer)).forEach(this::linkTo);
     }
 
     private Link linkTo(NodeId peer) {
@@ -128,12 +138,18 @@ public final class DialingTransport extends ForwardingTransport {
         private Optional<World.Event> redial = Optional.empty();
         private long pauseBoundNanos = MIN_PAUSE;
         private long acknowledgedNanos;
+        private long usedNanos = world.nowNanos();
 
         Link(NodeId peer) {
             this.peer = peer;
         }
 
+        boolean isIdle() {
+            return onDemand.contains(peer) && world.nowNanos() - usedNanos > IDLE_LINK;
+        }
+
         void send(Frame frame) {
+            usedNanos = world.nowNanos();
             if (stream.isPresent()) {
                 if (stream.get().isRunning()) {
                     DialingTransport.super.send(peer, frame);

@@ -22,7 +22,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +63,11 @@ public final class SimulatedNetwork {
     private static final String SCHEME = "simulated:";
     private static final Pattern ADDRESS = Pattern.compile(SCHEME + "\\d{1,9}(/.*)?");
     private static final int MAX_SERVERS = 256;
+
+    // A link that is opened on demand. It closes sooner than a real one, so that short runs open it again.
+    private static final long HANDSHAKE_NANOS = 30_000_000;
+    private static final long IDLE_LINK_NANOS = 2_000_000_000;
+
     private static final int KIND_OFFSET = 1; // of the kind byte in an encoded message
     private static final int KINDS = 32;
     // A fate is drawn per message kind. These two codes give a fate to events that are not Raft messages.
@@ -394,6 +402,8 @@ public final class SimulatedNetwork {
     private final class SimulatedTransport implements Transport {
 
         private final AddressBook addresses = new AddressBook();
+        private final Map<NodeId, Long> linkEndNanos = new TreeMap<>(); // for the members that are connected on demand
+        private Set<NodeId> onDemand = Set.of();
         private @Nullable String advertised;
         private String cluster = "";
         private int self;
@@ -422,7 +432,20 @@ public final class SimulatedNetwork {
         }
 
         @Override
+        public void connectOnDemand(Set<NodeId> peers) {
+            onDemand = peers;
+        }
+
+        @Override
         public void members(Collection<Member> peers) {
+            for (Member peer : peers) {
+                if (onDemand.contains(peer.id())) {
+                    linkEndNanos.putIfAbsent(peer.id(), world.nowNanos());
+                } else {
+                    useLink(peer.id());
+                }
+            }
+            linkEndNanos.keySet().retainAll(onDemand);
             addresses.members(peers.stream()
                     .filter(peer -> ADDRESS.matcher(peer.address()).matches())
                     .toList());
@@ -447,12 +470,25 @@ public final class SimulatedNetwork {
             if (peer == null || !isOpen(link(self, server))) {
                 addresses.failed(to, address); // a real transport cannot tell this from a wrong address
             }
+            useLink(to);
             LimitedLink limited = limitedLinks[link(self, server)];
             if (limited == null) {
                 depart(server, frame);
             } else {
                 limited.offer(frame, () -> depart(server, frame));
             }
+        }
+
+        private boolean hasLink(NodeId peer) {
+            return world.nowNanos() < linkEndNanos.getOrDefault(peer, Long.MAX_VALUE);
+        }
+
+        /** Frames wait while a link opens. */
+        private void useLink(NodeId peer) {
+            if (!hasLink(peer) && peer.value() < transports.length) {
+                clog(link(self, (int) peer.value()), HANDSHAKE_NANOS);
+            }
+            linkEndNanos.replace(peer, world.nowNanos() + IDLE_LINK_NANOS);
         }
 
         private void depart(int server, Frame frame) {
@@ -491,7 +527,7 @@ public final class SimulatedNetwork {
 
         void reportGone(NodeId peer) {
             Receiver listener = receiver;
-            if (listener != null && addresses.isMember(peer)) {
+            if (listener != null && addresses.isMember(peer) && hasLink(peer)) {
                 listener.onGone(peer);
             }
         }

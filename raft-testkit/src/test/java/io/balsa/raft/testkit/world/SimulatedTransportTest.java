@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +71,39 @@ class SimulatedTransportTest {
     @MethodSource("io.balsa.raft.testkit.conformance.TransportConformance#checks")
     void conforms(TransportConformance.Check check) {
         check.run(new Simulated());
+    }
+
+    @Test
+    void aLinkOnDemandDelaysItsFirstFrameAndNoticesNoDeathBeforeIt() {
+        Simulated simulated = new Simulated();
+        List<String> calls = new ArrayList<>();
+        Transport.Receiver receiver = new Transport.Receiver() {
+            @Override
+            public void onFrame(NodeId from, int group, ByteBuffer payload) {
+                calls.add("frame after " + simulated.world.nowNanos() / 1_000_000 + " ms");
+            }
+
+            @Override
+            public void onUnreachable(NodeId peer) {}
+
+            @Override
+            public void onGone(NodeId peer) {
+                calls.add("gone");
+            }
+        };
+        Transport one = simulated.create(NodeId.of(1));
+        Transport two = simulated.create(NodeId.of(2));
+        one.start(new NodeIdentity("test", NodeId.of(1), 1), receiver);
+        two.start(new NodeIdentity("test", NodeId.of(2), 2), receiver);
+        one.connectOnDemand(Set.of(NodeId.of(2)));
+        one.members(List.of(Member.of(2, simulated.addressOf(NodeId.of(2), two))));
+
+        simulated.network.reportGone(1, NodeId.of(2));
+        one.send(NodeId.of(2), new Frame(-1, Lane.URGENT, List.of(ByteBuffer.allocate(1))));
+        simulated.idle();
+        simulated.network.reportGone(1, NodeId.of(2));
+
+        assertThat(calls).containsExactly("frame after 30 ms", "gone");
     }
 
     @Test
