@@ -27,6 +27,12 @@ public interface ClientAddresses {
      */
     default void reportFailingTasks(String address, List<String> sentences) {}
 
+    /**
+     * Like {@link #reportFailingTasks}, for the limits that the server at this client address has reached. Health shows each
+     * sentence as {@link RaftHealth.Kind#OVERLOADED}.
+     */
+    default void reportOverload(String address, List<String> sentences) {}
+
     /** The last announced address of each node, including this one, ordered by id. Former members drop out. */
     Map<NodeId, String> known();
 }

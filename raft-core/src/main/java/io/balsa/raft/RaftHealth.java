@@ -79,7 +79,7 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         HEAP_LOW,
         /**
          * Commands arrive faster than the group can take them, so they wait long or are refused; see {@link RaftConfig#maxQueueDelay}.
-         * The node stays ready.
+         * An endpoint also reports this while it refuses watches because of a limit. The node stays ready.
          */
         OVERLOADED,
         /** Replicas have returned different results, and no majority agrees. The nodes stay ready. */

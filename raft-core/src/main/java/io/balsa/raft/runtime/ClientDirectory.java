@@ -37,7 +37,7 @@ public final class ClientDirectory implements ClientAddresses {
     private final Supplier<Set<NodeId>> onDemand;
     private final AtomicLong rounds = new AtomicLong();
     private final Map<NodeId, String> addresses = new ConcurrentSkipListMap<>();
-    private final Map<String, List<String>> failingTasks = new ConcurrentSkipListMap<>();
+    private final Map<String, List<RaftHealth.Problem>> problems = new ConcurrentSkipListMap<>(); // by kind and address
 
     /**
      * @param members supplies the current members and their leader; it must return an empty collection while the
@@ -95,19 +95,30 @@ public final class ClientDirectory implements ClientAddresses {
 
     @Override
     public void reportFailingTasks(String address, List<String> sentences) {
+        report(RaftHealth.Kind.TASK_FAILING, address, sentences);
+    }
+
+    @Override
+    public void reportOverload(String address, List<String> sentences) {
+        report(RaftHealth.Kind.OVERLOADED, address, sentences);
+    }
+
+    private void report(RaftHealth.Kind kind, String address, List<String> sentences) {
+        String key = kind + " " + address;
         if (sentences.isEmpty()) {
-            failingTasks.remove(address);
+            problems.remove(key);
         } else {
-            failingTasks.put(address, List.copyOf(sentences));
+            problems.put(
+                    key,
+                    sentences.stream()
+                            .map(sentence -> new RaftHealth.Problem(kind, sentence))
+                            .toList());
         }
     }
 
-    /** The failing tasks that this process's client-facing servers have reported, as health problems. */
+    /** The problems that this process's client-facing servers have reported. */
     public List<RaftHealth.Problem> problems() {
-        return failingTasks.values().stream()
-                .flatMap(List::stream)
-                .map(sentence -> new RaftHealth.Problem(RaftHealth.Kind.TASK_FAILING, sentence))
-                .toList();
+        return problems.values().stream().flatMap(List::stream).toList();
     }
 
     /** A receiver that handles address announcements, and passes everything else to {@code next}. */

@@ -54,7 +54,7 @@ sealed interface Placement {
 
     ClientAddresses clientAddresses();
 
-    /** The failing tasks that client-facing servers have reported to this node. A host reports its own. */
+    /** The problems that client-facing servers have reported to this node. A host reports its own. */
     default List<RaftHealth.Problem> clientProblems() {
         return List.of();
     }

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Announces an endpoint's address on a thread of its own, and reports the endpoint's failing tasks to health. Thread-safe. */
+/** Announces an endpoint's address on a thread of its own, and reports the endpoint's problems to health. Thread-safe. */
 final class Announcer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftEndpoint.class);
@@ -23,14 +23,21 @@ final class Announcer implements AutoCloseable {
     private final ClientAddresses addresses;
     private final String address;
     private final Supplier<Optional<String>> renewalFailure;
+    private final WatchRefusals refusals;
     private final ScheduledExecutorService timer;
     private boolean lastFailed; // used by one round at a time
 
-    Announcer(NodeId self, ClientAddresses addresses, URI uri, Supplier<Optional<String>> renewalFailure) {
+    Announcer(
+            NodeId self,
+            ClientAddresses addresses,
+            URI uri,
+            Supplier<Optional<String>> renewalFailure,
+            WatchRefusals refusals) {
         this.self = self;
         this.addresses = addresses;
         this.address = uri.toString();
         this.renewalFailure = renewalFailure;
+        this.refusals = refusals;
         timer = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "raft-" + self.value() + "-endpoint-announcer");
             thread.setDaemon(true);
@@ -59,11 +66,12 @@ final class Announcer implements AutoCloseable {
             }
             lastFailed = true;
         }
-        report(failing);
+        report(failing, refusals.sentences(System.nanoTime()));
     }
 
-    private synchronized void report(List<String> failing) {
+    private synchronized void report(List<String> failing, List<String> overload) {
         addresses.reportFailingTasks(address, isClosed() ? List.of() : failing);
+        addresses.reportOverload(address, isClosed() ? List.of() : overload);
     }
 
     boolean isClosed() {
@@ -74,7 +82,7 @@ final class Announcer implements AutoCloseable {
     public void close() {
         if (!isClosed()) { // a later endpoint may have the same address
             timer.shutdown(); // an interrupt could close a peer connection
-            report(List.of());
+            report(List.of(), List.of());
         }
     }
 }

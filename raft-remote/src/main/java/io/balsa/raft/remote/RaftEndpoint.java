@@ -24,6 +24,7 @@ import io.balsa.raft.remote.http.Route;
 import io.balsa.raft.remote.http.Router;
 import io.balsa.raft.remote.live.LiveApi;
 import io.balsa.raft.remote.protocol.EndpointAddress;
+import io.balsa.raft.remote.protocol.WatchBatch;
 import io.balsa.raft.remote.server.BatchRoute;
 import io.balsa.raft.remote.server.Dispatcher;
 import io.balsa.raft.remote.server.Groups;
@@ -81,7 +82,10 @@ public final class RaftEndpoint implements AutoCloseable {
         this.watches = watches;
         this.listener = listener;
         Optional<SSLContext> tls = listener.flatMap(JettyListener::tls);
-        announcer = new Announcer(groups.self(), groups.clientAddresses(), uri, () -> tls.flatMap(Tls::renewalFailure));
+        WatchRefusals refusals =
+                new WatchRefusals(() -> router.overloadedRequests(WatchBatch.PATH), watches::refusedWatches);
+        announcer = new Announcer(
+                groups.self(), groups.clientAddresses(), uri, () -> tls.flatMap(Tls::renewalFailure), refusals);
         announcer.start();
         LOG.info("node={} cluster={} serves clients at {}", groups.self().value(), groups.cluster(), uri);
     }

@@ -79,7 +79,12 @@ class AnnouncerTest {
 
     private Announcer announcer(String path, Supplier<Optional<String>> renewalFailure) {
         URI uri = URI.create("http://127.0.0.1:1" + path);
-        return new Announcer(node.identity().node(), node.clientAddresses(), uri, renewalFailure);
+        return new Announcer(
+                node.identity().node(),
+                node.clientAddresses(),
+                uri,
+                renewalFailure,
+                new WatchRefusals(() -> 0, () -> 0));
     }
 
     private boolean isFailing() {

@@ -175,6 +175,13 @@ class WatchTest {
         assertThat(client.typed(Account.PROTOCOL).propose(5L).get()).isEqualTo(5);
 
         assertThat(watch.get()).isEqualTo(total(5));
+        awaitOverload("maxConcurrentRequests");
+    }
+
+    private void awaitOverload(String setting) {
+        await().untilAsserted(
+                        () -> assertThat(node.health().problems()).asString().contains("OVERLOADED", setting));
+        assertThat(node.health().ready()).isTrue();
     }
 
     @Test
@@ -186,6 +193,7 @@ class WatchTest {
         }
         assertThatThrownBy(node.awaitChange(TOTAL, total(0), LONG)::get).hasMessageContaining("watches");
         var watch = client(endpoint()).group(0).awaitChange(TOTAL, total(0), LONG);
+        awaitOverload("maxPendingReads");
 
         deposit(5);
 

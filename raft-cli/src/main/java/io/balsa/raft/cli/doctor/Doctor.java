@@ -395,10 +395,15 @@ public final class Doctor {
     }
 
     private Optional<Diagnosis> overload() {
+        boolean ofWatches = reports.stream()
+                .flatMap(report -> report.problem("OVERLOADED").stream())
+                .limit(1)
+                .anyMatch(sentence -> sentence.startsWith("watches ")); // that sentence names its remedy
         return ownProblem(
                 "OVERLOADED",
                 Finding.OVERLOADED,
-                "send fewer commands or make the state machine faster; a restart does not help");
+                (ofWatches ? "" : "send fewer commands or make the state machine faster; ")
+                        + "a restart does not help");
     }
 
     private Optional<Diagnosis> lag() {

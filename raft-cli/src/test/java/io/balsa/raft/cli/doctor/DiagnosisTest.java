@@ -107,6 +107,16 @@ class DiagnosisTest {
     }
 
     @Test
+    @DisplayName("does not blame commands for a limit on watches")
+    void watchLimit() {
+        ServerReport full = report(1, 1, Map.of("OVERLOADED", "watches exceed the node's limits"));
+
+        Doctor doctor = new Doctor(List.of(full, report(2, 1), report(3, 1)), 0, NO_REPLICAS, Optional.empty());
+
+        assertThat(doctor.diagnose().sentence()).contains("watches exceed").doesNotContain("commands");
+    }
+
+    @Test
     @DisplayName("reports overload only if nothing else is wrong")
     void overload() {
         ServerReport busy = report(1, 1, Map.of("OVERLOADED", "commands wait"));

@@ -12,6 +12,7 @@ import io.balsa.raft.remote.client.Environment.Ending;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
+import io.balsa.raft.remote.protocol.WatchBatch;
 import io.balsa.raft.runtime.request.FailedCommands;
 import java.net.URI;
 import java.util.ArrayDeque;
@@ -193,7 +194,7 @@ final class Delivery {
         while (link.watches.hasQueued()) {
             long nowNanos = environment.nanoTime();
             if (!link.watches.accepts(nowNanos)) {
-                link.watches.removeQueued().forEach(this::poll);
+                link.watches.removeQueued().forEach(watch -> poll(watch, link.watches.isFull(nowNanos)));
             } else if (link.watches.isCongested() || link.watches.isGathering(nowNanos)) {
                 return;
             } else {
@@ -208,8 +209,10 @@ final class Delivery {
         }
     }
 
-    private void poll(Operation watch) {
-        Objects.requireNonNull(watch.parking).isRefused = true;
+    private void poll(Operation watch, boolean isBeyondLimit) {
+        Parking parking = Objects.requireNonNull(watch.parking);
+        parking.isRefused = true;
+        parking.isBeyondLimit = isBeyondLimit;
         enqueue(watch);
     }
 
@@ -246,7 +249,7 @@ final class Delivery {
                 link.watches.onChange();
                 onReply(link, watch, reply);
             }
-            case BUSY -> poll(watch);
+            case BUSY -> poll(watch, reply.text().startsWith(WatchBatch.NODE_IS_FULL));
             default -> onReply(link, watch, reply);
         }
     }
@@ -265,8 +268,11 @@ final class Delivery {
                 unanswered.forEach(this::onUnknown);
             }
             default -> {
-                link.watches.refuseUntil(
-                        environment.nanoTime() + (ending.kind() == Ending.Kind.BUSY ? BUSY_NANOS : UNSUPPORTED_NANOS));
+                if (ending.kind() == Ending.Kind.BUSY) {
+                    link.watches.fullUntil(environment.nanoTime() + BUSY_NANOS);
+                } else {
+                    link.watches.refuseUntil(environment.nanoTime() + UNSUPPORTED_NANOS);
+                }
                 Optional<Link> other =
                         directory.links().stream().filter(this::takesWatches).findFirst();
                 for (Operation watch : unanswered) {

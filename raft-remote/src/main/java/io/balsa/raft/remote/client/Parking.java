@@ -13,6 +13,9 @@ final class Parking {
     /** Whether an endpoint has refused to hold the read, which is then sent as an ordinary one. */
     boolean isRefused;
 
+    /** Whether the reason for that refusal was a limit, so that frequent polls would add to an overload. */
+    boolean isBeyondLimit;
+
     Parking(byte[] known, byte[] digest, long untilNanos) {
         this.known = known;
         this.digest = digest;

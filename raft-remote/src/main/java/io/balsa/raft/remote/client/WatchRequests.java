@@ -47,6 +47,7 @@ final class WatchRequests {
     private long createdNanos;
     private int changes; // since the last request
     private boolean wasRefused;
+    private boolean wasFull;
     private long retryNanos;
 
     void enqueue(Operation operation) {
@@ -60,7 +61,18 @@ final class WatchRequests {
 
     void refuseUntil(long nanos) {
         wasRefused = true;
+        wasFull = false;
         retryNanos = nanos;
+    }
+
+    /** Like {@link #refuseUntil}, for an endpoint that has reached a limit. */
+    void fullUntil(long nanos) {
+        refuseUntil(nanos);
+        wasFull = true;
+    }
+
+    boolean isFull(long nowNanos) {
+        return wasFull && nowNanos - retryNanos < 0;
     }
 
     boolean hasQueued() {

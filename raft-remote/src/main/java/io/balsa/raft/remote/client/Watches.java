@@ -23,10 +23,13 @@ final class Watches {
     private final Environment environment;
     private final Delivery delivery;
     private final List<Waiter> betweenPolls = new ArrayList<>();
+    private long quietSinceNanos; // the last change, or the start of the refusals
+    private long refusalsEndNanos; // when a limit that has refused nothing more counts as lifted
 
     Watches(Environment environment, Delivery delivery) {
         this.environment = environment;
         this.delivery = delivery;
+        refusalsEndNanos = environment.nanoTime();
     }
 
     /** The call's payload is the query, and its deadline is the end of the wait. */
@@ -63,14 +66,24 @@ final class Watches {
 
         private void onResult(byte[] answer) {
             long nowNanos = environment.nanoTime();
-            if (!Arrays.equals(answer, parking.known) || call.isOver(nowNanos)) {
+            if (!Arrays.equals(answer, parking.known)) {
+                quietSinceNanos = nowNanos;
+                call.complete(answer);
+            } else if (call.isOver(nowNanos)) {
                 call.complete(answer);
             } else if (parking.isRefused) {
-                pollNanos = nowNanos + Math.max(MIN_POLL_NANOS, POLL_NANOS_PER_WATCH * betweenPolls.size());
+                pollNanos = nowNanos + nextPauseNanos(nowNanos);
                 betweenPolls.add(this);
             } else {
                 attempt();
             }
+        }
+
+        /** The backoff leaves time for a last poll, or the wait could end with an answer that is seconds old. */
+        private long nextPauseNanos(long nowNanos) {
+            long usualNanos = Math.max(MIN_POLL_NANOS, POLL_NANOS_PER_WATCH * betweenPolls.size());
+            long backoffNanos = parking.isBeyondLimit ? backOff(nowNanos) : 0;
+            return Math.max(usualNanos, Math.min(backoffNanos, call.deadlineNanos - nowNanos - MIN_POLL_NANOS));
         }
 
         void resume(long nowNanos) {
@@ -80,6 +93,18 @@ final class Watches {
                 attempt();
             }
         }
+    }
+
+    /**
+     * The pause after a poll beyond a limit (ADR 167). It is as long as the client has polled in vain, and so doubles. All watches
+     * share it, because a caller that repeats short waits would otherwise never back off.
+     */
+    private long backOff(long nowNanos) {
+        if (nowNanos - refusalsEndNanos >= 0) {
+            quietSinceNanos = nowNanos;
+        }
+        refusalsEndNanos = nowNanos + 2 * RENEW_NANOS;
+        return Math.min(RENEW_NANOS, nowNanos - quietSinceNanos);
     }
 
     /** Starts the polls that are due. */

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +36,7 @@ public final class Router implements HttpHandler {
     /** Bodies up to this size are bounded by the request slots alone, so admin calls pass while batches are refused. */
     private static final int UNCHARGED_BYTES = 4 << 10;
 
-    private record Entry(Route route, Semaphore slots, Semaphore bodyBytes) {}
+    private record Entry(Route route, Semaphore slots, Semaphore bodyBytes, LongAdder overloads) {}
 
     private final List<Entry> entries;
     private final AccessControl access;
@@ -49,7 +50,8 @@ public final class Router implements HttpHandler {
                 .map(route -> new Entry(
                         route,
                         new Semaphore(limits.maxConcurrentRequests()),
-                        route.path().equals(WatchBatch.PATH) ? watchBytes : bodyBytes))
+                        route.path().equals(WatchBatch.PATH) ? watchBytes : bodyBytes,
+                        new LongAdder()))
                 .toList();
         this.access = access;
         this.discardSlots = new Semaphore(limits.maxConcurrentRequests());
@@ -72,6 +74,14 @@ public final class Router implements HttpHandler {
         }
     }
 
+    /** How many requests the {@link Limits} on concurrency and buffers have refused so far, on the routes that cover this path. */
+    public long overloadedRequests(String path) {
+        return entries.stream()
+                .filter(entry -> entry.route.matches(path))
+                .mapToLong(entry -> entry.overloads.sum())
+                .sum();
+    }
+
     private Response respond(Exchange exchange, List<Runnable> releases) throws IOException {
         try {
             Entry entry = find(exchange);
@@ -85,7 +95,7 @@ public final class Router implements HttpHandler {
             if (!route.method().equals("GET") && isCrossOrigin(exchange)) {
                 throw new HttpProblem(403, "cross-origin requests are refused");
             }
-            acquire(entry.slots, 1, "too many concurrent requests", releases);
+            acquire(entry, entry.slots, 1, "too many concurrent requests", releases);
             byte[] body = read(exchange, entry, releases);
             return invoke(route, new Request(exchange, caller, group, parameters, body));
         } catch (HttpProblem problem) {
@@ -188,8 +198,9 @@ public final class Router implements HttpHandler {
                 .orElseGet(() -> !exchange.header("Origin").orElse(own).equals(own));
     }
 
-    private static void acquire(Semaphore budget, int amount, String shortage, List<Runnable> releases) {
+    private static void acquire(Entry entry, Semaphore budget, int amount, String shortage, List<Runnable> releases) {
         if (!budget.tryAcquire(amount)) {
+            entry.overloads.increment();
             throw new HttpProblem(503, "the endpoint is overloaded: " + shortage);
         }
         releases.add(() -> budget.release(amount));
@@ -209,7 +220,7 @@ public final class Router implements HttpHandler {
             return new byte[0];
         }
         if (capacity > UNCHARGED_BYTES) {
-            acquire(entry.bodyBytes, (int) capacity, "too many request bytes are buffered", releases);
+            acquire(entry, entry.bodyBytes, (int) capacity, "too many request bytes are buffered", releases);
         }
         byte[] body = new byte[(int) capacity];
         InputStream in = exchange.body();

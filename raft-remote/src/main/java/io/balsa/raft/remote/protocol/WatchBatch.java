@@ -20,6 +20,9 @@ public record WatchBatch(long id, List<Long> replaces, List<Condition> condition
     public static final int MAX_REPLACED = 64;
     public static final int CONDITION_BYTES = Integer.BYTES + Watch.DIGEST_BYTES;
 
+    /** Begins the text of a {@code BUSY} reply if the node has no capacity for the watch. */
+    public static final String NODE_IS_FULL = "the node is full: ";
+
     private static final byte VERSION = 1;
 
     /** How long a read waits while its answer has this SHA-256 digest. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.remote.server;
 
+import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.remote.GroupQueries;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Submits the items of watch requests to their groups, and ends the requests that later ones replace. Its replies have their own
@@ -36,6 +38,7 @@ public final class WatchDispatcher implements AutoCloseable {
     private final Groups groups;
     private final Optional<GroupQueries> queries;
     private final Dispatcher dispatcher;
+    private final LongAdder refused = new LongAdder();
 
     // Guarded by this.
     private final Map<RequestId, RunningBatch> requests = new HashMap<>();
@@ -123,8 +126,21 @@ public final class WatchDispatcher implements AutoCloseable {
         running.track(index, watch);
         var unused = watch.whenComplete((change, failure) -> running.add(HistoryCheck.refusal(node, item)
                 .map(foreign -> dispatcher.failed(index, foreign))
-                .orElseGet(() ->
-                        failure == null ? answered(running, index, change) : dispatcher.readFailed(index, failure))));
+                .orElseGet(() -> failure == null ? answered(running, index, change) : failed(index, failure))));
+    }
+
+    private Reply failed(int index, Throwable failure) {
+        if (failure instanceof ProposalRefusedException refusal
+                && refusal.reason() == ProposalRefusedException.Reason.OVERLOADED) {
+            refused.increment();
+            return Reply.of(index, Status.BUSY, WatchBatch.NODE_IS_FULL + refusal.getMessage());
+        }
+        return dispatcher.readFailed(index, failure);
+    }
+
+    /** How many watches the nodes have refused so far for lack of capacity. */
+    public long refusedWatches() {
+        return refused.sum();
     }
 
     private Reply answered(RunningBatch running, int index, Optional<byte[]> change) {

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
+import io.balsa.raft.remote.protocol.WatchBatch;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,6 +35,13 @@ final class ScriptedEndpoints implements Environment {
         REDIRECTS_TO_FIRST
     }
 
+    enum WatchRoute {
+        /** As in a release without watches. */
+        MISSING,
+        ENDPOINT_FULL,
+        NODE_FULL
+    }
+
     private record Task(long dueNanos, long number, Runnable action) {}
 
     final Behaviour[] behaviours;
@@ -43,6 +51,7 @@ final class ScriptedEndpoints implements Environment {
     final List<Integer> waits = new ArrayList<>();
     int aborts;
     int watchRequests;
+    WatchRoute watchRoute = WatchRoute.MISSING;
 
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(Comparator.comparingLong(Task::dueNanos).thenComparingLong(Task::number));
@@ -122,12 +131,21 @@ final class ScriptedEndpoints implements Environment {
         };
     }
 
-    /** These endpoints are of a release without the route. */
     @Override
     public Runnable sendWatches(
             URI endpoint, byte[] watches, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
         watchRequests++;
-        return Environment.super.sendWatches(endpoint, watches, timeoutNanos, onReplies, onEnd);
+        if (watchRoute == WatchRoute.MISSING) {
+            return Environment.super.sendWatches(endpoint, watches, timeoutNanos, onReplies, onEnd);
+        }
+        Exchange exchange =
+                new Exchange(WatchBatch.decode(watches).conditions().size(), onReplies, onEnd, new AtomicBoolean());
+        if (watchRoute == WatchRoute.ENDPOINT_FULL) {
+            in(1, () -> exchange.end(Ending.Kind.BUSY));
+        } else {
+            in(1, () -> exchange.reply(Reply.Status.BUSY, WatchBatch.NODE_IS_FULL + "too many watches"));
+        }
+        return () -> exchange.end(Ending.Kind.BROKEN);
     }
 
     private void serve(int number, int waitMillis, Exchange exchange) {
