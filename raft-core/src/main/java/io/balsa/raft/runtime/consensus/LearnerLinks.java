@@ -4,7 +4,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
@@ -18,8 +18,8 @@ public final class LearnerLinks {
     private LearnerLinks() {}
 
     /** The members to which this node needs no standing link, in the order of their ids. The result is a new set. */
-    public static SortedSet<NodeId> onDemand(Membership membership, NodeId self) {
-        SortedSet<NodeId> others = new TreeSet<>();
+    public static NavigableSet<NodeId> onDemand(Membership membership, NodeId self) {
+        NavigableSet<NodeId> others = new TreeSet<>();
         if (!membership.isVoter(self)) {
             membership.learners().stream().filter(membership::isLearner).forEach(others::add);
             others.remove(self);
@@ -31,13 +31,13 @@ public final class LearnerLinks {
      * The other members to ask for news of the group. This node's membership may be stale, and only its learners may be left.
      * Successive turns therefore visit all of those. Each node begins after its own id, so that no learner is asked by all at once.
      */
-    public static SortedSet<NodeId> contacts(Membership membership, NodeId self, long turn) {
-        SortedSet<NodeId> onDemand = onDemand(membership, self);
-        SortedSet<NodeId> contacts = new TreeSet<>(membership.members().keySet());
+    public static NavigableSet<NodeId> contacts(Membership membership, NodeId self, long turn) {
+        NavigableSet<NodeId> onDemand = onDemand(membership, self);
+        NavigableSet<NodeId> contacts = new TreeSet<>(membership.members().keySet());
         contacts.remove(self);
         contacts.removeAll(onDemand);
-        List<NodeId> ring = new ArrayList<>(onDemand.tailSet(self));
-        ring.addAll(onDemand.headSet(self));
+        List<NodeId> ring = new ArrayList<>(onDemand.tailSet(self, true));
+        ring.addAll(onDemand.headSet(self, false));
         for (int i = 0; i < Math.min(LEARNERS_PER_TURN, ring.size()); i++) {
             contacts.add(ring.get(Math.floorMod(turn * LEARNERS_PER_TURN + i, ring.size())));
         }
