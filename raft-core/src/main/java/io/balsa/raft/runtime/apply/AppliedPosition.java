@@ -13,6 +13,8 @@ import io.balsa.raft.storage.SnapshotInfo;
  */
 public final class AppliedPosition {
 
+    private static final long BYTES_PER_MARK = 1 << 20;
+
     private final Membership initial;
     private final boolean knowsInitial;
     private long index;
@@ -23,6 +25,8 @@ public final class AppliedPosition {
     private long entries;
     private long bytes;
     private long applyNanos;
+    private long markedBytes;
+    private AppliedMarks marks = AppliedMarks.START;
 
     /** @param knowsInitial false on a joining node, which does not know the initial membership */
     public AppliedPosition(Membership initial, boolean knowsInitial) {
@@ -78,6 +82,15 @@ public final class AppliedPosition {
 
     void addApplyNanos(long nanos) {
         applyNanos += nanos;
+        if (bytes - markedBytes >= BYTES_PER_MARK) {
+            markedBytes = bytes;
+            marks = marks();
+        }
+    }
+
+    /** Readings of the totals up to now. */
+    AppliedMarks marks() {
+        return marks.with(new AppliedMarks.Mark(entries, bytes, applyNanos));
     }
 
     /** The entries of a run up to this index are applied. */
@@ -107,6 +120,8 @@ public final class AppliedPosition {
         }
         entries = saved.last().index() - index;
         bytes = entries * saved.progress().meanEntryBytes();
+        markedBytes = 0;
+        marks = AppliedMarks.START;
         term = saved.last().term();
         index = saved.last().index();
     }

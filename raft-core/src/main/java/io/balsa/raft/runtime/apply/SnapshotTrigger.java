@@ -88,7 +88,7 @@ public final class SnapshotTrigger {
 
     /**
      * How many entries stay in the log behind a snapshot of this position, given the snapshot's size. Every node keeps them, because any
-     * voter may lead when an absent member returns. The entries since the last snapshot stand for the size and cost of older ones.
+     * voter may lead when an absent member returns.
      */
     LongUnaryOperator trailingEntries(AppliedPosition position) {
         long least = config.trailingEntries();
@@ -97,11 +97,8 @@ public final class SnapshotTrigger {
                 || position.membership().members().size() == 1) {
             return size -> least;
         }
-        long entries = position.entries() - entriesBefore;
-        double bytes = Math.max(1, position.bytes() - bytesBefore);
-        double nanos = Math.max(1, position.applyNanos() - nanosBefore);
-        return size -> Math.max(
-                least, (long) (entries * Math.min(size / bytes / TRAILING_PART, shortReplayNanos(size) / nanos)));
+        AppliedMarks marks = position.marks();
+        return size -> Math.max(least, marks.entriesWithin(size / TRAILING_PART, shortReplayNanos(size)));
     }
 
     private static long shortReplayNanos(long snapshotBytes) {

@@ -115,6 +115,24 @@ class LargeStateTest {
     }
 
     @Test
+    @DisplayName("that fifth is counted in bytes, also if commands differ in size or a snapshot follows another at once")
+    void countsTheLatestEntries() {
+        SnapshotTrigger trigger = trigger(Kind.FULL, defaults -> defaults);
+        EntryRun large = EntryRun.of(1, 1, EntryKind.COMMAND, List.of(new byte[1_000_000]));
+        for (int i = 0; i < 5000; i++) {
+            position.advance(large, position.index() + 1);
+            position.addApplyNanos(CHEAP_NANOS);
+        }
+        assertThat(100 * trailingEntries(trigger, CHEAP_NANOS)).isBetween(STATE_BYTES / 6, STATE_BYTES / 5);
+
+        trigger.taken(position.entries(), position.bytes(), position.applyNanos());
+        position.advance(large, position.index() + 1);
+        position.addApplyNanos(SLOW_NANOS);
+
+        assertThat(100 * trigger.trailingEntries(position).applyAsLong(STATE_BYTES)).isBetween(STATE_BYTES / 6, STATE_BYTES / 5);
+    }
+
+    @Test
     @DisplayName("no extra entries stay if a snapshot is the faster way to catch up, or if there is no other member")
     void keepsNoEntriesInVain() {
         assertThat(trailingEntries(trigger(Kind.FULL, defaults -> defaults), SLOW_NANOS))
