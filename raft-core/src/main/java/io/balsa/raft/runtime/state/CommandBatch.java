@@ -13,14 +13,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The argument of {@code applyAll}: a list view of consecutive runs of commands. Its {@link #forEach} reports progress, and
- * records the index at which the action throws.
+ * The argument of {@code applyAll}: a list view of consecutive runs of commands. Reading further into it counts as progress, and
+ * its {@link #forEach} records the index at which the action throws.
  */
 final class CommandBatch extends AbstractList<Command> implements RandomAccess {
     private final List<RunSlice> slices;
     private final long time;
     private final Runnable afterEach;
     private final Failures failures;
+    private final Thread applyThread = Thread.currentThread();
+    private int furthestOffset;
     private int failedCommands;
     private long currentIndex; // 0 unless an action is running or has thrown
 
@@ -34,6 +36,10 @@ final class CommandBatch extends AbstractList<Command> implements RandomAccess {
     @Override
     public Command get(int offset) {
         long index = slices.get(0).first() + Objects.checkIndex(offset, size());
+        if (applyThread.equals(Thread.currentThread()) && offset > furthestOffset) {
+            furthestOffset = offset;
+            afterEach.run();
+        }
         int low = 0;
         for (int high = slices.size() - 1; low < high; ) {
             int middle = (low + high) >>> 1;
