@@ -96,6 +96,16 @@ class PlannedChangeTest {
     }
 
     @Test
+    @DisplayName("a removed leader refuses commands at once, so that its clients move on")
+    void removedLeaderHoldsNothing() {
+        start();
+        var unused = cluster.node(leader).membership().remove(leader);
+        cluster.advance(MOMENT);
+
+        assertThat(cluster.propose(leader, "x")).isCompletedExceptionally();
+    }
+
+    @Test
     @DisplayName("a result that arrives after the leader's removal completes the command")
     void removedLeader() {
         start();

@@ -513,7 +513,8 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
     private void advanceHold(long nowNanos) {
         Route current = route;
         if (current == null || core.isHandingOver() || !current.takesCommands(nowNanos)) {
-            if (hold.isOver(nowNanos)) {
+            // No later leader contacts a node that was removed.
+            if (hold.isOver(nowNanos) || (current == null && !core.membership().contains(self))) {
                 failKept();
             }
             return;
