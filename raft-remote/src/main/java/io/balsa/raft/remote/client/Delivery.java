@@ -548,6 +548,7 @@ final class Delivery {
     /** Enforces deadlines, ends backoffs, and leaves endpoints that are silent or stalled. */
     void tick(long nowNanos) {
         directory.links().forEach(link -> link.endLateFollowUps(nowNanos));
+        directory.links().forEach(Link::ageHeldCommands);
         boolean expired = false;
         for (Operation operation : unfinished()) {
             if (operation.isOver(nowNanos)) {

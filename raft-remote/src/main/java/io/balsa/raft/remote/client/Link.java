@@ -38,6 +38,10 @@ final class Link {
     static final long ABORT_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final int MAX_BATCHES_PER_FLOW = 3;
+
+    /** A group that takes this many ticks, a quarter of a second, is not slow because of its syncs. */
+    private static final int MAX_HELD_TICKS = 12;
+
     private static final long SPARE_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int LIGHT_FLOW_ITEMS = 128;
     private static final int LIGHT_FLOW_BYTES = 16 << 10;
@@ -58,14 +62,17 @@ final class Link {
         private final Deque<Operation> queue = new ArrayDeque<>();
         private int batches;
         private int inFlight;
+        private int heldTicks; // for which the queue has waited since the last batch
 
         Flow(FlowKey key) {
             this.key = key;
         }
 
-        /** Each batch costs the cluster a sync, so a small one waits for a larger one to finish. */
+        /** Each batch costs the cluster a sync, so a small one waits for a larger one to finish, but not for long. */
         boolean isSendable() {
-            return !queue.isEmpty() && batches < MAX_BATCHES_PER_FLOW && (key.awaitsIndex || queue.size() >= inFlight);
+            return !queue.isEmpty()
+                    && batches < MAX_BATCHES_PER_FLOW
+                    && (key.awaitsIndex || queue.size() >= inFlight || heldTicks >= MAX_HELD_TICKS);
         }
 
         boolean isLight() {
@@ -190,6 +197,15 @@ final class Link {
         }
     }
 
+    /** Called at each tick. */
+    void ageHeldCommands() {
+        for (Flow flow : flows.values()) {
+            if (!flow.queue.isEmpty() && !flow.queue.element().item.isRead() && ++flow.heldTicks == MAX_HELD_TICKS) {
+                update(flow);
+            }
+        }
+    }
+
     void endLateFollowUps(long nowNanos) {
         for (Flight flight : List.copyOf(batches)) {
             if (nowNanos - flight.sentNanos >= FOLLOW_UP_NANOS) {
@@ -254,6 +270,7 @@ final class Link {
             flight.add(flow.queue.remove(), share);
         }
         share.size = share.unanswered;
+        flow.heldTicks = 0;
         flow.inFlight += share.size;
         flow.batches += Integer.signum(share.size);
         sendable.remove(flow);
