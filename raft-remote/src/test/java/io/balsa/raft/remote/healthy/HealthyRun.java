@@ -118,7 +118,7 @@ final class HealthyRun {
         for (Request request : cluster.requests) {
             long plainNanos = plain.nanosOf(request);
             long nanos = (request.hasEnded() ? request.endedNanos : cluster.nowNanos()) - request.sentNanos;
-            long elections = unaskedElectionsDuring(request, nanos);
+            long elections = costlyElectionsDuring(request, nanos);
             if (request.failure != null && !mayFail(request, (1 + elections) * plainNanos)) {
                 report(Rule.FAILURES, request + " failed after " + against(nanos, plainNanos) + ": " + request.failure);
             }
@@ -137,11 +137,12 @@ final class HealthyRun {
 
     /**
      * The one election that {@link Rule#ELECTIONS} allows can cost a request the plain queue's time again. A slow leader appends its queue
-     * before it transfers, and its successor must apply those commands before the next ones of the same callers.
+     * before it transfers, and its successor must apply those commands before the next ones of the same callers. So can the leader's
+     * removal, for a remote command: it waits behind the removal, is refused, and then joins the end of the next leader's queue.
      */
-    private long unaskedElectionsDuring(Request request, long nanos) {
+    private long costlyElectionsDuring(Request request, long nanos) {
         return termStartsNanos.stream()
-                .skip(askedElections())
+                .skip(isRemote(request) ? 0 : askedElections())
                 .filter(start -> start >= request.sentNanos && start <= request.sentNanos + nanos)
                 .count();
     }

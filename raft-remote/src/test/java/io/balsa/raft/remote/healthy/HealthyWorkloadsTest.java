@@ -32,6 +32,13 @@ class HealthyWorkloadsTest {
         assertThat(violations(LongStream.of(7, 9, 83))).isEmpty();
     }
 
+    /** A long batch that a stream reads, and the removal of a leader with remote clients. */
+    @Test
+    @Tag("long")
+    void seedsThatOnceFailedPass() {
+        assertThat(violations(LongStream.of(740001828, 740001214))).isEmpty();
+    }
+
     @Test
     @Tag("soak")
     void manySeedsPass() {

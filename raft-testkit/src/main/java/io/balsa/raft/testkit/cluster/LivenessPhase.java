@@ -325,8 +325,9 @@ final class LivenessPhase {
         if (!run.plan().config().transferToPreferred()) {
             return false;
         }
-        requireLeader();
-        SimulatedServer next = leader().orElseThrow();
+        // Once all servers have returned, the preferred one need not be a survivor.
+        require("L1", run.advanceUntil(() -> run.nemesis().leader().isPresent(), boundNanos), "no leader is elected");
+        SimulatedServer next = run.nemesis().leader().orElseThrow();
         Membership membership = next.node().orElseThrow().status().membership();
         return membership.priorityOf(next.id()) > membership.priorityOf(former.id());
     }
