@@ -115,7 +115,8 @@ class LargeStateTest {
     }
 
     @Test
-    @DisplayName("that fifth is counted in bytes, also if commands differ in size or a snapshot follows another at once")
+    @DisplayName(
+            "that fifth is counted in bytes, also if commands differ in size or a snapshot follows another at once")
     void countsTheLatestEntries() {
         SnapshotTrigger trigger = trigger(Kind.FULL, defaults -> defaults);
         EntryRun large = EntryRun.of(1, 1, EntryKind.COMMAND, List.of(new byte[1_000_000]));
@@ -129,7 +130,8 @@ class LargeStateTest {
         position.advance(large, position.index() + 1);
         position.addApplyNanos(SLOW_NANOS);
 
-        assertThat(100 * trigger.trailingEntries(position).applyAsLong(STATE_BYTES)).isBetween(STATE_BYTES / 6, STATE_BYTES / 5);
+        assertThat(100 * trigger.trailingEntries(position).applyAsLong(STATE_BYTES))
+                .isBetween(STATE_BYTES / 6, STATE_BYTES / 5);
     }
 
     @Test
