@@ -65,7 +65,13 @@ final class LivenessPhase {
         }
         isolateSurvivors();
         run.clients().forEach(client -> client.directTo(survivors));
-        requireLeader();
+        boolean elected = run.advanceUntil(() -> leader().isPresent(), boundNanos);
+        if (!elected && !run.oracle().canElect(idsOf(survivors))) {
+            // Entries of the last leader were still on their way when the survivors were chosen.
+            run.coverage().count(Counter.LIVENESS_INCONCLUSIVE);
+            return;
+        }
+        require("L1", elected, "no leader is elected");
         requireService();
         requireConvergence(() -> membersOf(survivors), "the core");
         if (run.plan().timing().checksStability()
