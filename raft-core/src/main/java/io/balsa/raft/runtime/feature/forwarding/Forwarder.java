@@ -594,11 +594,9 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
         if (!oldest.route.hasEnded()) {
             return nanos;
         }
-        // An election that was not planned follows an election timeout of silence, so a dead leader is not awaited at
-        // all.
-        long maxWaitNanos = Math.max(timeoutNanos, config.silenceThreshold().toNanos());
+        // An election that was not planned follows an election timeout of silence, so a dead leader is not awaited.
         return Route.earlier(
-                nanos, oldest.route.lastReplyNanos(config.electionTimeout().toNanos(), maxWaitNanos));
+                nanos, oldest.route.lastReplyNanos(config.electionTimeout().toNanos()));
     }
 
     @Override

@@ -66,8 +66,8 @@ final class Route {
     }
 
     /** The time after which a route that has ended brings no more replies. */
-    long lastReplyNanos(long maxSilenceNanos, long maxWaitNanos) {
-        return gone ? endedNanos : earlier(heardNanos + maxSilenceNanos, endedNanos + maxWaitNanos);
+    long lastReplyNanos(long maxSilenceNanos) {
+        return gone ? endedNanos : heardNanos + maxSilenceNanos;
     }
 
     static long earlier(long nanos, long otherNanos) {
