@@ -148,8 +148,8 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
             highestLagNanos = Math.max(highestLagNanos, lagNanos);
             if (delaysClients()) {
                 candidates = candidates == null ? new TreeMap<>() : candidates;
-                clientsSuffer |=
-                        pacer.isRefusing() || lagNanos + pacer.delayNanos() >= SUFFERING_TIMEOUTS * timeoutNanos;
+                clientsSuffer |= pacer.isRefusing()
+                        || Math.max(lagNanos, pacer.delayNanos()) >= SUFFERING_TIMEOUTS * timeoutNanos;
             }
         } else {
             candidates = null;
