@@ -57,6 +57,13 @@ final class HealthyRun {
 
     private static final long FORWARDING_NANOS = 50 * MILLI;
     private static final long SUFFERING_NANOS = 2 * SECOND;
+
+    /**
+     * A leader cannot see how long commands wait in a remote client. It sees only that it refuses them, which it does once its queue and
+     * its window are worth this time.
+     */
+    private static final long REMOTE_SUFFERING_NANOS = 750 * MILLI;
+
     private static final long MAX_RUN_NANOS = 300 * SECOND;
 
     private final Workload workload;
@@ -197,7 +204,8 @@ final class HealthyRun {
         List<Long> unprovoked = termStartsNanos.stream()
                 .filter(nanos -> cluster.requests.stream()
                         .noneMatch(request -> request.group == MAIN_GROUP
-                                && Math.min(nanos, request.endedNanos) - request.sentNanos >= SUFFERING_NANOS))
+                                && Math.min(nanos, request.endedNanos) - request.sentNanos
+                                        >= (isRemote(request) ? REMOTE_SUFFERING_NANOS : SUFFERING_NANOS)))
                 .toList();
         if (unprovoked.size() > askedElections()) {
             report(Rule.ELECTIONS, "terms began at " + unprovoked + " ns, before any client had waited for long");

@@ -83,6 +83,8 @@ final class ServerView {
     boolean keepsVoteWhenDeleted; // a new store inherits term and vote
     boolean isRolledBack; // it will start from an earlier image of its disk
     boolean isCorrupted; // its disk has lost an unknown amount of data
+    long suspectSnapshotIndex; // of a snapshot that was kept after a corruption; a database's start verifies only
+    // its beginning
     // the end of its durable log at startup, counting entries lost to corruption
     LogPosition promisedEnd = LogPosition.ZERO;
     boolean mayCampaign; // it is a voter, or was one before its last Ready

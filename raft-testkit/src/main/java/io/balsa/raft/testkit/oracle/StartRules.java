@@ -95,6 +95,7 @@ final class StartRules {
         view.term = state.currentTerm();
         view.log.copyFrom(recoveredLog);
         view.commitIndex = snapshotIndex();
+        view.suspectSnapshotIndex = view.isCorrupted ? snapshotIndex() : view.suspectSnapshotIndex;
         view.isCorrupted = false;
         view.isRolledBack = false;
         view.losses.onStart();
@@ -145,6 +146,7 @@ final class StartRules {
 
     private void checkSnapshot() {
         long before = view.store().snapshotIndex();
+        view.isCorrupted |= snapshotIndex() < before && before == view.suspectSnapshotIndex;
         if (snapshotIndex() < before && !view.isCorrupted) {
             throw new Violation("D1", view.id + " had a snapshot of " + before + " and restarts with " + snapshot);
         }
