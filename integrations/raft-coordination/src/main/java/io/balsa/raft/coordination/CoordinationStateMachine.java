@@ -280,7 +280,6 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
 
     @Override
     public void restore(InputStream in) throws IOException {
-        tables = new Tables(0); // so that the heap need not hold two states
         tables = SnapshotFormat.read(in);
         publishUsage();
     }
