@@ -59,7 +59,7 @@ public final class Doctor {
         UNSAFE_TO_STOP(25),
         /** Empty servers wait for an explicit bootstrap, and none knows of any data. */
         AWAITS_BOOTSTRAP(29),
-        /** Every server works, but commands wait long or are refused. */
+        /** Every server works, but commands wait long, or commands or watches are refused. */
         OVERLOADED(30),
         /** Servers are down because their state machines threw. */
         APPLY_FAILED(19),
