@@ -31,7 +31,8 @@ final class HealthyRun {
         LATENCY,
         /**
          * An activation or the leader's removal takes effect after the commands that were proposed before it. This cannot hold for
-         * a command that has not reached the leader, such as one that waits in a remote client.
+         * a command that has not reached the leader, such as one that waits in a remote client. A follower stops waiting for a removed
+         * leader whose state machine stalls, which looks like a hang, so the outcome can then be unknown although the order holds.
          */
         ORDER,
         /**
@@ -134,7 +135,7 @@ final class HealthyRun {
                 report(Rule.LATENCY, request + " took " + against(nanos, plainNanos));
             }
         }
-        judgeOrder();
+        judgeOrder(plain);
         judgeElections();
         long silenceNanos = cluster.config.silenceThreshold().toNanos();
         if (longestUnreadyNanos > Math.max(0, plain.longestStallNanos() - silenceNanos) + REPLICATION_NANOS) {
@@ -179,7 +180,7 @@ final class HealthyRun {
                 && workload.route().isRemote();
     }
 
-    private void judgeOrder() {
+    private void judgeOrder(PlainQueue plain) {
         Request change = traffic.administration();
         boolean ordered = workload.administration() == Administration.ACTIVATION
                 || workload.administration() == Administration.REMOVE_LEADER;
@@ -187,12 +188,16 @@ final class HealthyRun {
             return;
         }
         boolean forwarded = workload.route().forwards();
+        boolean stalls =
+                plain.longestStallNanos() >= cluster.config.silenceThreshold().toNanos();
         for (Request request : cluster.requests.subList(0, change.id)) {
             boolean precedes = request.kind == Request.Kind.COMMAND
                     && request.group == MAIN_GROUP
                     && request.firstTerm == change.firstTerm
                     && request.sentNanos <= change.sentNanos - (forwarded ? FORWARDING_NANOS : 0);
-            if (precedes && (request.level != 1 || request.failure != null)) {
+            boolean failed = request.failure != null
+                    && !(forwarded && stalls && request.failure instanceof OutcomeUnknownException);
+            if (precedes && (request.level != 1 || failed)) {
                 report(
                         Rule.ORDER,
                         request + " was overtaken by " + change + " level " + request.level + ", " + request.failure);
