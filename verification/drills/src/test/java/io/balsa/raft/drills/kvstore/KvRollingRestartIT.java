@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -76,10 +75,7 @@ class KvRollingRestartIT {
                     .forEach(writers::add);
             writers.forEach(Thread::start);
             awaitWrites(cluster);
-            Process process = processes.process(id);
-            process.destroy();
-            assertThat(process.waitFor(OperatedCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                    .isTrue();
+            cluster.terminate(id);
             awaitWrites(cluster);
         } finally {
             writers.forEach(writer -> writer.stopped = true);
@@ -87,7 +83,7 @@ class KvRollingRestartIT {
                 writer.join();
             }
         }
-        processes.start(id); // without load, which would starve a starting JVM on a small machine
+        cluster.start(List.of(id)); // without load, which would starve a starting JVM on a small machine
     }
 
     private void awaitWrites(OperatedCluster cluster) {

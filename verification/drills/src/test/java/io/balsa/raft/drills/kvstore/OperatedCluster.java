@@ -83,6 +83,16 @@ final class OperatedCluster {
         processes.kill(id);
     }
 
+    /** Sends SIGTERM, and waits for the member to exit. */
+    void terminate(long id) {
+        requireAlive(id);
+        note("terminate " + id);
+        down.add(id);
+        Process process = processes.process(id);
+        process.toHandle().destroy(); // Process.destroy would also close the member's input
+        await("node " + id + " to exit", () -> process.isAlive() ? "it is running" : "");
+    }
+
     /** Starts these members. A member that exits is a failure, not a reason to start it again. */
     void start(List<Long> ids) throws IOException {
         for (long id : ids) {
