@@ -163,7 +163,16 @@ final class TransferRules {
     /** Checks a TimeoutNow that is about to be sent. */
     void onSent(TimeoutNow request, ServerView target) {
         Electorate electorate = view.electorate();
-        boolean isEligible = electorate.membership().voters().contains(target.id)
+        // A leader with a full disk goes on after its offer, so the same Ready may append a change that demotes the
+        // target.
+        boolean isVoter = electorate.membership().voters().contains(target.id)
+                || view.log
+                        .memberships()
+                        .asOf(requiredIndex)
+                        .membership()
+                        .voters()
+                        .contains(target.id);
+        boolean isEligible = isVoter
                 && (electorate.storeOf(target).holds(requiredIndex, view.log.hashAt(requiredIndex))
                         || target.store().term() > request.term());
         if (!isEligible) {
