@@ -29,7 +29,7 @@ class HealthyWorkloadsTest {
     @Test
     @Tag("long")
     void fixedSeedsPass() {
-        assertThat(violations(LongStream.of(7, 9, 83))).isEmpty();
+        assertThat(violations(LongStream.of(7, 9, 83, 116))).isEmpty();
     }
 
     /** A long batch that a stream reads, and the removal of a leader with remote clients. */
