@@ -31,8 +31,7 @@ final class HealthyRun {
         LATENCY,
         /**
          * An activation or the leader's removal takes effect after the commands that were proposed before it. This cannot hold for
-         * a command that has not reached the leader, such as one that waits in a remote client. A follower stops waiting for a removed
-         * leader whose state machine stalls, which looks like a hang, so the outcome can then be unknown although the order holds.
+         * a command that has not reached the leader, such as one that waits in a remote client.
          */
         ORDER,
         /**
@@ -58,13 +57,6 @@ final class HealthyRun {
 
     private static final long FORWARDING_NANOS = 50 * MILLI;
     private static final long SUFFERING_NANOS = 2 * SECOND;
-
-    /**
-     * A leader cannot see how long commands wait in a remote client. It sees only that it refuses them, which it does once its queue and
-     * its window are worth this time.
-     */
-    private static final long REMOTE_SUFFERING_NANOS = 750 * MILLI;
-
     private static final long MAX_RUN_NANOS = 300 * SECOND;
 
     private final Workload workload;
@@ -126,7 +118,7 @@ final class HealthyRun {
         for (Request request : cluster.requests) {
             long plainNanos = plain.nanosOf(request);
             long nanos = (request.hasEnded() ? request.endedNanos : cluster.nowNanos()) - request.sentNanos;
-            long elections = costlyElectionsDuring(request, nanos);
+            long elections = unaskedElectionsDuring(request, nanos);
             if (request.failure != null && !mayFail(request, (1 + elections) * plainNanos)) {
                 report(Rule.FAILURES, request + " failed after " + against(nanos, plainNanos) + ": " + request.failure);
             }
@@ -135,7 +127,7 @@ final class HealthyRun {
                 report(Rule.LATENCY, request + " took " + against(nanos, plainNanos));
             }
         }
-        judgeOrder(plain);
+        judgeOrder();
         judgeElections();
         long silenceNanos = cluster.config.silenceThreshold().toNanos();
         if (longestUnreadyNanos > Math.max(0, plain.longestStallNanos() - silenceNanos) + REPLICATION_NANOS) {
@@ -145,12 +137,11 @@ final class HealthyRun {
 
     /**
      * The one election that {@link Rule#ELECTIONS} allows can cost a request the plain queue's time again. A slow leader appends its queue
-     * before it transfers, and its successor must apply those commands before the next ones of the same callers. So can the leader's
-     * removal, for a remote command: it waits behind the removal, is refused, and then joins the end of the next leader's queue.
+     * before it transfers, and its successor must apply those commands before the next ones of the same callers.
      */
-    private long costlyElectionsDuring(Request request, long nanos) {
+    private long unaskedElectionsDuring(Request request, long nanos) {
         return termStartsNanos.stream()
-                .skip(isRemote(request) ? 0 : askedElections())
+                .skip(askedElections())
                 .filter(start -> start >= request.sentNanos && start <= request.sentNanos + nanos)
                 .count();
     }
@@ -180,7 +171,7 @@ final class HealthyRun {
                 && workload.route().isRemote();
     }
 
-    private void judgeOrder(PlainQueue plain) {
+    private void judgeOrder() {
         Request change = traffic.administration();
         boolean ordered = workload.administration() == Administration.ACTIVATION
                 || workload.administration() == Administration.REMOVE_LEADER;
@@ -188,16 +179,12 @@ final class HealthyRun {
             return;
         }
         boolean forwarded = workload.route().forwards();
-        boolean stalls =
-                plain.longestStallNanos() >= cluster.config.silenceThreshold().toNanos();
         for (Request request : cluster.requests.subList(0, change.id)) {
             boolean precedes = request.kind == Request.Kind.COMMAND
                     && request.group == MAIN_GROUP
                     && request.firstTerm == change.firstTerm
                     && request.sentNanos <= change.sentNanos - (forwarded ? FORWARDING_NANOS : 0);
-            boolean failed = request.failure != null
-                    && !(forwarded && stalls && request.failure instanceof OutcomeUnknownException);
-            if (precedes && (request.level != 1 || failed)) {
+            if (precedes && (request.level != 1 || request.failure != null)) {
                 report(
                         Rule.ORDER,
                         request + " was overtaken by " + change + " level " + request.level + ", " + request.failure);
@@ -209,8 +196,7 @@ final class HealthyRun {
         List<Long> unprovoked = termStartsNanos.stream()
                 .filter(nanos -> cluster.requests.stream()
                         .noneMatch(request -> request.group == MAIN_GROUP
-                                && Math.min(nanos, request.endedNanos) - request.sentNanos
-                                        >= (isRemote(request) ? REMOTE_SUFFERING_NANOS : SUFFERING_NANOS)))
+                                && Math.min(nanos, request.endedNanos) - request.sentNanos >= SUFFERING_NANOS))
                 .toList();
         if (unprovoked.size() > askedElections()) {
             report(Rule.ELECTIONS, "terms began at " + unprovoked + " ns, before any client had waited for long");
