@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,7 @@ public final class ClosedLoop implements Load {
     private final List<Supplier<CompletableFuture<?>>> operations;
     private final Latencies latencies = new Latencies();
     private final CountDownLatch users;
-    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private final Failures failures = new Failures();
     private volatile boolean stopped;
 
     private final class User implements BiConsumer<Object, @Nullable Throwable> {
@@ -46,7 +45,7 @@ public final class ClosedLoop implements Load {
             askedNanos = now; // the next request begins where this one ends: one look at the clock for both
             if (problem != null) {
                 // One refusal spoils the round: the numbers are to be those of a cluster that works.
-                failure.compareAndSet(null, problem);
+                failures.add(problem);
                 stopped = true;
             }
             if (stopped) {
@@ -75,7 +74,7 @@ public final class ClosedLoop implements Load {
 
     /** Whether a request has failed, so that nothing more comes of this loop. */
     public boolean hasFailed() {
-        return failure.get() != null;
+        return !failures.isEmpty();
     }
 
     @Override
@@ -92,10 +91,7 @@ public final class ClosedLoop implements Load {
     public void stop() throws InterruptedException {
         stopped = true;
         boolean answered = users.await(DRAIN_SECONDS, TimeUnit.SECONDS);
-        Throwable problem = failure.get();
-        if (problem != null) {
-            throw new IllegalStateException("a request failed: " + problem, problem);
-        }
+        failures.check("a request failed");
         if (!answered) {
             throw new IllegalStateException(users.getCount() + " requests never completed");
         }

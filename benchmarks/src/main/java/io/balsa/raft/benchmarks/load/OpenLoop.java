@@ -4,12 +4,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** An open-loop load. Latency counts from each request's scheduled start, avoiding coordinated omission. */
 public final class OpenLoop implements Load {
@@ -28,7 +26,7 @@ public final class OpenLoop implements Load {
     private final long maxLateNanos;
     private final Latencies latencies = new Latencies();
     private final AtomicLong answered = new AtomicLong();
-    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private final Failures failures = new Failures();
     private final Thread generator = new Thread(this::generate, "open-loop");
     private volatile boolean stopped;
     private volatile long asked;
@@ -95,7 +93,7 @@ public final class OpenLoop implements Load {
         operation.get().whenComplete((result, problem) -> {
             latencies.record(System.nanoTime() - due);
             if (problem != null) {
-                failure.compareAndSet(null, problem);
+                failures.add(problem);
                 stopped = true;
             }
             answered.incrementAndGet();
@@ -132,10 +130,7 @@ public final class OpenLoop implements Load {
         stopped = true;
         generator.join();
         awaitCompleted(asked);
-        Throwable problem = failure.get();
-        if (problem != null) {
-            throw new IllegalStateException("a request failed; the rate may be too high: " + problem, problem);
-        }
+        failures.check("a request failed; the rate may be too high");
         if (answered.get() < asked) {
             throw new IllegalStateException(asked - answered.get() + " requests never completed");
         }

@@ -3,8 +3,6 @@ package io.balsa.raft.benchmarks.load;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /** The application threads of a load. The first failure stops them all. */
 final class Workers {
@@ -12,7 +10,7 @@ final class Workers {
     private static final long DRAIN_SECONDS = 10;
 
     private final List<Thread> threads = new ArrayList<>();
-    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private final Failures failures = new Failures();
     private volatile boolean stopped;
 
     /** Adds a thread that has not started. It must end soon after {@link #isStopped} turns true. */
@@ -34,7 +32,7 @@ final class Workers {
     }
 
     void fail(Throwable problem) {
-        failure.compareAndSet(null, problem);
+        failures.add(problem);
         stopped = true;
     }
 
@@ -45,10 +43,7 @@ final class Workers {
         for (Thread thread : threads) {
             TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
         }
-        Throwable problem = failure.get();
-        if (problem != null) {
-            throw new IllegalStateException("a request failed: " + problem, problem);
-        }
+        failures.check("a request failed");
         if (threads.stream().anyMatch(Thread::isAlive)) {
             throw new IllegalStateException("some requests never completed");
         }
