@@ -23,7 +23,7 @@ final class RoundOptions {
     @Option(
             names = "--prewarm",
             converter = Seconds.NonNegative.class,
-            description = "Most seconds of JIT warm-up per subject; it ends when the compiler is nearly idle.")
+            description = "Most seconds of warm-up per subject; it ends when the JIT is idle and the rate is level.")
     private double prewarmSeconds = 90;
 
     @Option(

@@ -32,6 +32,43 @@ final class WarmUpTest {
         assertThat(clockSeconds).isEqualTo(6 * 3);
     }
 
+    private WarmUp.Load committing(DoubleStream rates) {
+        PrimitiveIterator.OfDouble next = rates.iterator();
+        return seconds -> {
+            clockSeconds += seconds;
+            return Map.of("commits/s", next.nextDouble(), Rounds.JIT_PERCENT, 0.0);
+        };
+    }
+
+    @Test
+    @DisplayName("goes on with an idle compiler until the rate has stopped rising")
+    void waitsForTheRate() throws Exception {
+        warmUp.run("balsa", List.of(committing(DoubleStream.of(10, 20, 30, 40, 40, 40, 40, 40, 40, 40))));
+
+        assertThat(clockSeconds).isEqualTo(9 * 3);
+    }
+
+    @Test
+    @DisplayName("notices a rise of one percent a turn once it has run for a while")
+    void noticesASlowRise() throws Exception {
+        DoubleStream rates = DoubleStream.concat(
+                DoubleStream.iterate(5, rate -> rate + 5).limit(19), DoubleStream.iterate(100, rate -> rate * 1.01));
+
+        new WarmUp(240, 2, () -> clockSeconds).run("balsa", List.of(committing(rates)));
+
+        assertThat(clockSeconds).isEqualTo(240);
+    }
+
+    @Test
+    @DisplayName("compares each load's rate only with its own")
+    void comparesLikeWithLike() throws Exception {
+        warmUp.run(
+                "balsa",
+                List.of(committing(DoubleStream.generate(() -> 1)), committing(DoubleStream.generate(() -> 100))));
+
+        assertThat(clockSeconds).isEqualTo(8 * 3);
+    }
+
     @Test
     @DisplayName("runs to the limit while the compiler works for any load")
     void endsAtTheLimit() throws Exception {
