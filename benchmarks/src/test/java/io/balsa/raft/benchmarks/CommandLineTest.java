@@ -56,6 +56,7 @@ final class CommandLineTest {
                 "failover --trials 20 --lease-reads",
                 "groups --parts idle,failover --groups 1,10_000",
                 "groups --parts throughput --load callbacks --no-standalone",
+                "groups --groups 16,1000 --concurrency 1024,16384 --busy 16 --vary-at 1000",
                 "database --state-mib 512,5120",
                 "records --databases sqlite --sessions 0,16",
                 "restart --entries 1000000",
@@ -121,6 +122,8 @@ final class CommandLineTest {
         "coordination --zookeeper, -Ppeers",
         "snapshot, benchmarks/network/run",
         "cluster --subjects zookeeper, only in coordination",
+        "groups --groups 16 --busy 16, larger number of groups",
+        "groups --groups 16 --vary-at 100, among --groups",
         "groups --sofa-jraft --groups 1000, at most 100",
         "cluster --subjects sofa-jraft --sync-delay 1ms, cannot delay"
     })

@@ -5,6 +5,7 @@ import io.balsa.raft.benchmarks.node.Subject;
 import io.balsa.raft.benchmarks.report.Report;
 import io.balsa.raft.benchmarks.report.Rounds;
 import io.balsa.raft.benchmarks.report.Setting;
+import io.balsa.raft.benchmarks.report.WarmUp;
 import io.balsa.raft.benchmarks.support.Labels;
 import io.balsa.raft.benchmarks.support.Numbers;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -80,9 +82,26 @@ public final class GroupsCommand implements Callable<Integer> {
 
     @Option(
             names = "--concurrency",
+            split = ",",
             converter = Numbers.Positive.class,
-            description = "Commands outstanding in total; raised to one per group.")
-    private int concurrency = 1024;
+            description = "Commands outstanding in total; raised to one per busy group. The first value warms up.")
+    private List<Integer> concurrency = List.of(1024);
+
+    @Option(
+            names = "--busy",
+            split = ",",
+            converter = Numbers.Positive.class,
+            showDefaultValue = Help.Visibility.NEVER,
+            description = "After loading all groups, also measure with commands for only this many.")
+    private List<Integer> busy = List.of();
+
+    @Option(
+            names = "--vary-at",
+            split = ",",
+            converter = Numbers.Positive.class,
+            showDefaultValue = Help.Visibility.NEVER,
+            description = "Apply --busy, and each --concurrency after the first, only at these numbers of groups.")
+    private List<Integer> varyAt = List.of();
 
     @Option(
             names = "--load",
@@ -120,6 +139,12 @@ public final class GroupsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (!groups.containsAll(varyAt)) {
+            throw new ParameterException(spec.commandLine(), "--vary-at needs counts that are among --groups");
+        }
+        if (!busy.isEmpty() && Collections.max(busy) >= Collections.max(varyAt.isEmpty() ? groups : varyAt)) {
+            throw new ParameterException(spec.commandLine(), "--busy needs a larger number of groups");
+        }
         if (sofaJraft) {
             if (Collections.min(activeCounts()) > PeerHosts.MAX_GROUPS) {
                 throw new ParameterException(
@@ -210,26 +235,43 @@ public final class GroupsCommand implements Callable<Integer> {
                 baselines.add(workplace.open(contender, Set.of()));
             }
             for (ProcessGroup baseline : baselines) {
-                warmUp(baseline.label(), activeCounts().first(), baseline::takeTurn);
+                warmUp(
+                        times.jitWarmUp(),
+                        baseline.label(),
+                        firstLoad(activeCounts().first()),
+                        turnOf(baseline));
             }
             for (int count : activeCounts()) {
                 for (HostCluster cluster : clusters) {
                     cluster.grow(count);
-                    warmUp(cluster.label(), count, cluster::measure);
+                    warmUp(times.jitWarmUp(), cluster.label(), firstLoad(count), cluster::measure);
                 }
-                times.run(rounds, setting(count), Subject.HOST.label(), round -> {
-                    for (HostCluster cluster : clusters) {
-                        takeTurn(rounds, round, cluster.label(), count, cluster::measure);
-                    }
-                    for (ProcessGroup baseline : baselines) {
-                        takeTurn(rounds, round, baseline.label(), count, baseline::takeTurn);
-                    }
-                });
+                for (GroupLoad each : loads(count)) {
+                    measureRounds(rounds, each, clusters, baselines);
+                }
             }
         }
         if (sofaJraft) {
             failures.attempt(Subject.SOFA_JRAFT.label(), () -> measurePeer(rounds));
         }
+    }
+
+    private void measureRounds(Rounds rounds, GroupLoad each, List<HostCluster> clusters, List<ProcessGroup> baselines)
+            throws IOException, InterruptedException {
+        if (each.leavesGroupsIdle()) {
+            // The log's collector needs time to reach the entries of the groups that are now idle.
+            for (HostCluster cluster : clusters) {
+                warmUp(times.followingWarmUp(), cluster.label(), each, cluster::measure);
+            }
+        }
+        times.run(rounds, each.setting(), Subject.HOST.label(), round -> {
+            for (HostCluster cluster : clusters) {
+                takeTurn(rounds, round, cluster.label(), each, cluster::measure);
+            }
+            for (ProcessGroup baseline : baselines) {
+                takeTurn(rounds, round, baseline.label(), each, turnOf(baseline));
+            }
+        });
     }
 
     /** Runs after the other subjects, because its timers use enough CPU time to disturb them even without load. */
@@ -238,9 +280,11 @@ public final class GroupsCommand implements Callable<Integer> {
             PeerHosts peer = new PeerHosts(workplace);
             for (int count : activeCounts().headSet(PeerHosts.MAX_GROUPS + 1)) {
                 peer.grow(count);
-                warmUp(Subject.SOFA_JRAFT.label(), count, peer::measure);
-                for (int round = 1; round <= times.rounds(); round++) {
-                    takeTurn(rounds, round, Subject.SOFA_JRAFT.label(), count, peer::measure);
+                warmUp(times.jitWarmUp(), Subject.SOFA_JRAFT.label(), firstLoad(count), peer::measure);
+                for (GroupLoad each : loads(count)) {
+                    for (int round = 1; round <= times.rounds() && !each.leavesGroupsIdle(); round++) {
+                        takeTurn(rounds, round, Subject.SOFA_JRAFT.label(), each, peer::measure);
+                    }
                 }
                 rounds.repeatDisturbed();
             }
@@ -255,32 +299,45 @@ public final class GroupsCommand implements Callable<Integer> {
         return counts;
     }
 
+    private GroupLoad firstLoad(int count) {
+        return new GroupLoad(count, count, concurrency.get(0), load, payloadBytes);
+    }
+
+    /** The loads on all groups come first, and leave a log in each. */
+    private List<GroupLoad> loads(int count) {
+        if (!varyAt.isEmpty() && !varyAt.contains(count)) {
+            return List.of(firstLoad(count));
+        }
+        return Stream.concat(
+                        concurrency.stream().map(total -> new GroupLoad(count, count, total, load, payloadBytes)),
+                        busy.stream()
+                                .filter(few -> few < count)
+                                .map(few -> new GroupLoad(count, few, concurrency.get(0), load, payloadBytes)))
+                .distinct()
+                .toList();
+    }
+
     private interface Turn {
-        Map<String, Double> measure(LoadOrder order, double warmupSeconds, double seconds)
+        Map<String, Double> measure(GroupLoad load, double warmupSeconds, double seconds)
                 throws IOException, InterruptedException;
     }
 
-    private void warmUp(String subject, int count, Turn turn) throws IOException, InterruptedException {
-        times.jitWarmUp().run(subject, List.of(seconds -> turn.measure(order(count), 0, seconds)));
+    private static Turn turnOf(ProcessGroup oneGroup) {
+        return (each, warmupSeconds, seconds) -> oneGroup.takeTurn(each.order(), warmupSeconds, seconds);
     }
 
-    private void takeTurn(Rounds rounds, int round, String subject, int count, Turn turn)
+    private static void warmUp(WarmUp warmUp, String subject, GroupLoad each, Turn turn)
+            throws IOException, InterruptedException {
+        warmUp.run(subject, List.of(seconds -> turn.measure(each, 0, seconds)));
+    }
+
+    private void takeTurn(Rounds rounds, int round, String subject, GroupLoad each, Turn turn)
             throws IOException, InterruptedException {
         rounds.add(
                 round,
                 subject,
-                setting(count),
-                () -> ClusterUsage.withoutRoles(turn.measure(order(count), times.warmupSeconds(), times.seconds())));
-    }
-
-    private LoadOrder order(int count) {
-        return LoadOrder.of(load, Math.max(concurrency, count), payloadBytes);
-    }
-
-    private Setting setting(int count) {
-        return Setting.of(GROUPS, count)
-                .and("concurrency", Math.max(concurrency, count))
-                .and("load", load.toString());
+                each.setting(),
+                () -> ClusterUsage.withoutRoles(turn.measure(each, times.warmupSeconds(), times.seconds())));
     }
 
     private Rounds reported(String name, List<Contender> hosts, String... shown) {

@@ -114,11 +114,12 @@ final class HostCluster {
         awaitQuiescence();
     }
 
-    /** Loads every group at its leader. */
-    Map<String, Double> measure(LoadOrder order, double warmupSeconds, double seconds)
+    /** Loads each busy group at its leader. */
+    Map<String, Double> measure(GroupLoad load, double warmupSeconds, double seconds)
             throws IOException, InterruptedException {
         balance();
-        Map<String, Double> values = hosts.measure(hosts.processes(), order, warmupSeconds, seconds);
+        askAll("busy " + load.busyGroups());
+        Map<String, Double> values = hosts.measure(hosts.processes(), load.order(), warmupSeconds, seconds);
         awaitQuiescence(); // leftover work would slow the next subject
         hosts.awaitIdle();
         return values;

@@ -45,10 +45,10 @@ final class PeerHosts {
     }
 
     /** Loads every group at its leader. */
-    Map<String, Double> measure(LoadOrder order, double warmupSeconds, double seconds)
+    Map<String, Double> measure(GroupLoad load, double warmupSeconds, double seconds)
             throws IOException, InterruptedException {
         elect();
-        Map<String, Double> values = hosts.measure(hosts.processes(), order, warmupSeconds, seconds);
+        Map<String, Double> values = hosts.measure(hosts.processes(), load.order(), warmupSeconds, seconds);
         hosts.awaitIdle();
         return values;
     }

@@ -34,8 +34,11 @@ final class HostServer implements Server {
     private final RaftHost host;
     private final List<Member> voters = new ArrayList<>();
     private final RaftNode first;
+    private final int id;
+    private int busyGroups = Integer.MAX_VALUE;
 
     HostServer(ServerSetup setup) {
+        id = setup.id();
         for (int port : setup.ports()) {
             voters.add(Member.of(voters.size() + 1L, "http://127.0.0.1:" + port));
         }
@@ -72,6 +75,9 @@ final class HostServer implements Server {
     @Override
     public List<Supplier<CompletableFuture<?>>> clients(int concurrency, byte[] command) {
         int groups = host.groups().size();
+        if (busyGroups < groups) {
+            return clientsOfBusyGroups(concurrency, command);
+        }
         List<Supplier<CompletableFuture<?>>> clients = new ArrayList<>();
         for (int client = 0; client < concurrency; client++) {
             RaftNode node = host.group(client % groups);
@@ -82,12 +88,41 @@ final class HostServer implements Server {
         return clients;
     }
 
+    /** The hosts take the busy groups in turn, each from the lowest ids that it leads. */
+    private List<Supplier<CompletableFuture<?>>> clientsOfBusyGroups(int concurrency, byte[] command) {
+        List<RaftNode> led = ledGroups();
+        List<Supplier<CompletableFuture<?>>> clients = new ArrayList<>();
+        for (int client = 0; client < concurrency; client++) {
+            int busy = client % busyGroups;
+            if (busy % voters.size() == id - 1) {
+                if (busy / voters.size() >= led.size()) {
+                    throw new IllegalStateException("host " + id + " leads too few groups: " + led.size());
+                }
+                RaftNode node = led.get(busy / voters.size());
+                clients.add(() -> node.propose(command.clone()));
+            }
+        }
+        return clients;
+    }
+
+    private List<RaftNode> ledGroups() {
+        return host.groups().stream()
+                .sorted()
+                .map(host::group)
+                .filter(node -> node.status().isLeader())
+                .toList();
+    }
+
     @Override
     public String reply(String[] words) throws IOException, InterruptedException {
         return switch (words[0]) {
             case "grow" ->
                 await(IntStream.range(host.groups().size(), Integer.parseInt(words[1]))
                         .mapToObj(group -> host.create(group, voters)));
+            case "busy" -> {
+                busyGroups = Integer.parseInt(words[1]);
+                yield "";
+            }
             case "balance" -> await(Stream.of(host.balanceLeaders()));
             case "commit-once" -> commitOnce(Conversation.command(Integer.parseInt(words[1])));
             case "status" -> {
@@ -102,10 +137,7 @@ final class HostServer implements Server {
 
     /** Proposes to all groups that this host leads in one burst, and returns the number of commits. */
     private String commitOnce(byte[] command) throws InterruptedException {
-        List<RaftNode> led = host.groups().stream()
-                .map(host::group)
-                .filter(node -> node.status().isLeader())
-                .toList();
+        List<RaftNode> led = ledGroups();
         await(led.stream().map(node -> node.propose(command.clone())));
         return Integer.toString(led.size());
     }
