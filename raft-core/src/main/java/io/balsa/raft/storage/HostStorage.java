@@ -69,8 +69,8 @@ public interface HostStorage extends AutoCloseable {
     boolean collect();
 
     /**
-     * The groups whose old entries take the most space; empty unless the shared log is too large. The host snapshots
-     * and compacts these groups.
+     * The groups that the host should snapshot and compact: those whose old entries take the most space if the shared log is too large,
+     * and perhaps those whose entries cost more to keep than a snapshot would.
      */
     List<Integer> groupsToCompact();
 

@@ -42,6 +42,7 @@ public final class SharedFileStorage implements HostStorage {
     private final Disk disk;
     private final Settings settings;
     private final long maxLiveBytes;
+    private final boolean hasExplicitLimit;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable SharedStore store;
 
@@ -49,6 +50,7 @@ public final class SharedFileStorage implements HostStorage {
         disk = builder.disk;
         settings = builder.common.settings();
         maxLiveBytes = builder.maxLiveBytes.orElse((long) DEFAULT_LIVE_SEGMENTS * settings.segmentBytes());
+        hasExplicitLimit = builder.maxLiveBytes.isPresent();
     }
 
     /** A storage in this directory, which is created if missing. Does no I/O until {@link #open(NodeIdentity)}. */
@@ -129,7 +131,8 @@ public final class SharedFileStorage implements HostStorage {
 
     @Override
     public List<Integer> groupsToCompact() {
-        return opened().groupsToCompact(maxLiveBytes);
+        List<Integer> largest = opened().groupsToCompact(maxLiveBytes);
+        return largest.isEmpty() && !hasExplicitLimit ? opened().takeCopiedGroups() : largest;
     }
 
     @Override
@@ -216,6 +219,8 @@ public final class SharedFileStorage implements HostStorage {
         /**
          * Sets how much log all groups together may retain before the host snapshots and compacts the groups that
          * retain the most. The log's files take about twice the retained bytes, plus four segments.
+         *
+         * <p>Unless this is set, the host also compacts a group whose entries the collector keeps copying.
          *
          * @param bytes positive; default four segments
          */

@@ -28,6 +28,7 @@ public final class GroupIndex {
     private int epoch;
     private LogPosition base;
     private long liveBytes;
+    private long movedBytes; // copied by the collector since the last compaction
     private long lastOffset = -1;
     private long catalogVersion;
     private @Nullable WalRun latestCorruptRun; // the corrupt run with the highest index
@@ -137,6 +138,7 @@ public final class GroupIndex {
             int slot = slotOf(index);
             base = new LogPosition(index, runs.get(slot).term());
             drop(0, runs.get(slot).last() == index ? slot + 1 : slot);
+            movedBytes = 0;
             runs.trimToSize();
         }
     }
@@ -193,7 +195,18 @@ public final class GroupIndex {
             runs.set(slotOf(from.first()), to);
             adjustLiveBytes(from, -1);
             adjustLiveBytes(to, 1);
+            movedBytes += to.diskBytes();
         }
+    }
+
+    /**
+     * Whether the collector has copied this log more than once since its last compaction, and more than this many bytes in total. If so,
+     * the count starts again.
+     */
+    synchronized boolean takeMovedBytesAbove(long bytes) {
+        boolean above = liveBytes > 0 && movedBytes > Math.max(liveBytes, bytes);
+        movedBytes = above ? 0 : movedBytes;
+        return above;
     }
 
     /**

@@ -34,7 +34,7 @@ public final class GroupStorage implements Storage, StagedCreation, Snapshots.Ow
 
     private static final long REPORT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private record Opened(GroupIndex index, Snapshots snapshots) {}
+    private record Opened(GroupIndex index, Snapshots snapshots, long firstSnapshotBytes) {}
 
     private record CorruptSnapshot(long generation, String finding) {}
 
@@ -84,7 +84,8 @@ public final class GroupStorage implements Storage, StagedCreation, Snapshots.Ow
                             state.identity(),
                             store.context.settings().snapshotsToKeep(),
                             opening.published(),
-                            this));
+                            this),
+                    state.snapshot().map(SnapshotInfo::sizeBytes).orElse(0L));
             recordSyncedSnapshot(state.snapshot().map(SnapshotInfo::index).orElse(0L));
             state.snapshot().ifPresent(any -> store.groupsWithSnapshots.add(id));
             index.corrupt().ifPresent(foundMeanwhile -> store.possiblyCorruptGroups.add(id));
@@ -324,6 +325,12 @@ public final class GroupStorage implements Storage, StagedCreation, Snapshots.Ow
     long snapshotGeneration() {
         Opened group = opened;
         return group == null ? 0 : group.snapshots.generation();
+    }
+
+    /** The size of the latest snapshot; 0 if there is none. */
+    long snapshotBytes() {
+        Opened group = opened;
+        return group == null ? 0 : group.snapshots.publishedBytes().orElse(group.firstSnapshotBytes);
     }
 
     Optional<LogPosition> newestSnapshot() {

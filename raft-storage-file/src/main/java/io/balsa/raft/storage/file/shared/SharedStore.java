@@ -15,7 +15,9 @@ import io.balsa.raft.storage.file.snapshot.SnapshotImport;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +33,12 @@ public final class SharedStore implements Closeable {
 
     private static final int MAX_GROUPS_TO_COMPACT = 256;
 
+    /** Few enough for the host to compact them all at once, because each is listed only once. */
+    private static final int MAX_COPIED_GROUPS = 32;
+
+    /** About the copying that costs as much as the smallest snapshot. */
+    private static final long MIN_COPIED_BYTES = 64 * 1024;
+
     public final StoreContext context;
     public final Catalog catalog;
     public final CommitFile commits;
@@ -44,6 +52,7 @@ public final class SharedStore implements Closeable {
     // Periodic work visits only these groups, so that its cost does not grow with the number of idle ones.
     final Set<Integer> possiblyCorruptGroups = new ConcurrentSkipListSet<>();
     final Set<Integer> groupsWithSnapshots = new ConcurrentSkipListSet<>();
+    final Set<Integer> movedGroups = new ConcurrentSkipListSet<>();
     private final Closeable lock;
 
     SharedStore(
@@ -206,6 +215,26 @@ public final class SharedStore implements Closeable {
                 .limit(MAX_GROUPS_TO_COMPACT)
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /**
+     * Some of the open groups whose entries the collector keeps copying, at a higher cost than that of a snapshot. A group whose compaction
+     * fails is listed again only after as much copying.
+     */
+    public List<Integer> takeCopiedGroups() {
+        List<Integer> copied = new ArrayList<>();
+        for (Iterator<Integer> ids = movedGroups.iterator(); ids.hasNext() && copied.size() < MAX_COPIED_GROUPS; ) {
+            int id = ids.next();
+            ids.remove();
+            GroupStorage storage = openGroups.get(id);
+            GroupIndex index = indexes.get(id);
+            if (storage != null
+                    && index != null
+                    && index.takeMovedBytesAbove(Math.max(MIN_COPIED_BYTES, storage.snapshotBytes()))) {
+                copied.add(id);
+            }
+        }
+        return copied;
     }
 
     /** Closes the store. Recording the end of the log in the catalog makes all later corruption detectable. */

@@ -84,9 +84,10 @@ public final class WalCollector {
                 .mapToLong(segment -> store.segments.liveBytes(segment.number()))
                 .sum();
         long garbage = sealed.stream().mapToLong(WalSegments.Sealed::bytes).sum() - live;
-        long maxGarbage = store.writer.isShortOfSpace()
-                ? live / 8
-                : live + store.context.settings().segmentBytes();
+        long unused = sealed.stream().mapToLong(WalSegments.Sealed::unusedBytes).sum();
+        int segmentBytes = store.context.settings().segmentBytes();
+        // The copies may leave as much space unused as the originals, so only real garbage justifies a collection.
+        long maxGarbage = store.writer.isShortOfSpace() ? live / 8 : Math.max(live - unused, live / 2) + segmentBytes;
         return !groupsToCopy.isEmpty()
                 || store.segments.liveBytes(oldest) == 0
                 || oldest <= corruptThrough.get()
@@ -104,6 +105,7 @@ public final class WalCollector {
             Optional<GroupIndex.RunToMove> next = group.nextIn(segment, nextIndex);
             if (next.isPresent()) {
                 move(group, next.get().run(), next.get().label());
+                store.movedGroups.add(group.id());
                 nextIndex = next.get().run().first();
                 copied += next.get().run().diskBytes();
             } else {

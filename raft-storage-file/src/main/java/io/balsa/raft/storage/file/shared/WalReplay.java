@@ -160,7 +160,8 @@ final class WalReplay {
 
     private void advance(WalMark next) throws IOException {
         if (next.segment() != end.segment() && scan.sizeOf(end.segment()) > 0) {
-            sealed.add(new WalSegments.Sealed(end.segment(), end.position(), next));
+            long unusedBytes = Math.max(0, scan.sizeOf(end.segment()) - end.position());
+            sealed.add(new WalSegments.Sealed(end.segment(), end.position(), unusedBytes, next));
         }
         end = next;
     }

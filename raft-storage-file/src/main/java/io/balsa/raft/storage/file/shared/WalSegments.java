@@ -24,8 +24,12 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class WalSegments implements Closeable {
 
-    /** A segment that is no longer written to, and the mark at which the next segment begins. */
-    record Sealed(int number, long bytes, WalMark next) {}
+    /**
+     * A segment that is no longer written to, and the mark at which the next segment begins.
+     *
+     * @param unusedBytes the rest of the file, which the next record did not fit into
+     */
+    record Sealed(int number, long bytes, long unusedBytes, WalMark next) {}
 
     private final long storeId;
     private final NavigableMap<Integer, Sealed> sealed = new ConcurrentSkipListMap<>();

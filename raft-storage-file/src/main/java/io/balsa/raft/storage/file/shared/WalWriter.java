@@ -218,9 +218,10 @@ final class WalWriter implements Closeable {
         force();
         context.watch().check();
         context.watch().forget(SharedNames.segment(last.segment()));
+        long unusedBytes = Math.max(0, allocated - last.position());
         file.close();
         file = openActive();
-        segments.seal(new WalSegments.Sealed(last.segment(), last.position(), end));
+        segments.seal(new WalSegments.Sealed(last.segment(), last.position(), unusedBytes, end));
     }
 
     private void summarize() throws IOException {

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,7 @@ public final class Snapshots implements Closeable {
     private @Nullable SnapshotDraft draft;
     private boolean closed;
     private long generation;
+    private long publishedBytes;
     private boolean hasPoolFiles;
     private boolean foundCorrupt; // whether corruption was found since the last snapshot was published
     private volatile @Nullable IOException directoryFailure;
@@ -88,6 +90,11 @@ public final class Snapshots implements Closeable {
      */
     public synchronized long generation() {
         return generation;
+    }
+
+    /** The size of the snapshot that was published last; empty if none was since the store was opened. */
+    public synchronized OptionalLong publishedBytes() {
+        return generation == 0 ? OptionalLong.empty() : OptionalLong.of(publishedBytes);
     }
 
     public synchronized boolean has(LogPosition last) {
@@ -221,6 +228,7 @@ public final class Snapshots implements Closeable {
         published.add(info.last());
         foundCorrupt = false;
         generation++;
+        publishedBytes = info.sizeBytes();
         deleteSurplus();
         collectPoolFiles();
     }
