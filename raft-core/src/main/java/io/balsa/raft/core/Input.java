@@ -321,6 +321,12 @@ public sealed interface Input {
      */
     record Crowded(boolean crowded) implements FromHost {}
 
+    /**
+     * Allows or forbids a leader to skip heartbeats while its followers acknowledge new entries. Each leadership starts with skipping
+     * forbidden.
+     */
+    record SkippedRoundsAllowed(boolean allowed) implements FromHost {}
+
     /** Allows or forbids the server to start elections. A hosted server starts with elections forbidden. */
     record ElectionsAllowed(boolean allowed) implements FromHost {}
 

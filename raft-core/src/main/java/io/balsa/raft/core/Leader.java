@@ -43,6 +43,9 @@ final class Leader extends Role {
     private long quorumDeadlineNanos; // cached; it only grows while the membership is unchanged
     private long quorumMembershipIndex = -1; // the membership that quorumDeadlineNanos was computed for
     private long round; // the latest heartbeat round
+    private long roundNanos; // when that round was sent
+    private long repairRound; // the latest round after which a follower has rejected entries or reported their loss
+    private @Nullable BusyRounds busyRounds; // null unless the runtime lets this leader skip rounds
     private long committedMembershipIndex = -1; // the latest membership known in this term to be committed
 
     Leader(RaftCore core) {
@@ -186,8 +189,7 @@ final class Leader extends Role {
     }
 
     /** A host's leaders send their heartbeats at a few common times, so that one packet carries many of them. */
-    private long nextHeartbeatNanos() {
-        long nanos = core.nowNanos() + core.heartbeatIntervalNanos();
+    private long heartbeatSlotBefore(long nanos) {
         long slotNanos = core.settings().options().hosted()
                 ? core.settings().heartbeatIntervalNanos() / HOSTED_HEARTBEAT_SLOTS
                 : 0;
@@ -196,13 +198,48 @@ final class Leader extends Role {
 
     private void sendHeartbeats() {
         round++;
-        heartbeatDeadlineNanos = nextHeartbeatNanos();
+        roundNanos = core.nowNanos();
+        heartbeatDeadlineNanos = heartbeatSlotBefore(roundNanos + core.heartbeatIntervalNanos());
         lease.onRoundStarted(round, core.nowNanos());
         replicator.onRoundStarted(round);
         for (Progress follower : replicator.followers()) {
             long leaderCommit = Math.min(follower.matchIndex(), log.commitIndex());
             core.send(new Heartbeat(core.currentTerm(), core.self(), follower.id(), leaderCommit, round));
         }
+    }
+
+    void allowSkippedRounds(boolean allowed) {
+        busyRounds = allowed ? new BusyRounds(core) : null;
+    }
+
+    boolean maySkipRounds() {
+        return busyRounds != null;
+    }
+
+    private void postponeRound(BusyRounds busy) {
+        long nanos = heartbeatSlotBefore(busy.nextRoundNanos(roundNanos));
+        if (nanos - heartbeatDeadlineNanos > 0 && !needsEveryRound()) {
+            heartbeatDeadlineNanos = nanos;
+        }
+    }
+
+    /** Whether anything waits for a round or for its replies. */
+    private boolean needsEveryRound() {
+        boolean needs = core.settings().options().leaseNanos() > 0
+                || repairRound == round
+                || core.disk().isFull()
+                || transfer.isInProgress()
+                || !changer.isIdle()
+                || !stores.isIdle();
+        for (Progress follower : replicator.followers()) {
+            needs = needs
+                    || follower.isLeaving()
+                    || follower.hasLostStore()
+                    || follower.confirmedRound() < round
+                    || stores.awaitsPromotion(follower.id())
+                    || transfer.ranking().reported(follower) != Readiness.READY;
+        }
+        return needs;
     }
 
     // --- proposals ---
@@ -225,6 +262,10 @@ final class Leader extends Role {
         }
         if (taken > 0) {
             core.emit(new Notice.Appended(input.batch(), firstIndex, core.currentTerm(), taken));
+            if (busyRounds != null) {
+                busyRounds.onAppend(log.lastIndex());
+                postponeRound(busyRounds);
+            }
         }
         if (taken < commands.size()) {
             core.emit(new Notice.ProposalsRefused(input.batch(), taken, Notice.Refusal.OVERLOADED));
@@ -264,11 +305,15 @@ final class Leader extends Role {
     @Override
     public void onAppendEntriesAccepted(AppendEntriesAccepted reply) {
         replicator.onAccepted(reply);
+        if (busyRounds != null && busyRounds.onAccepted(reply.matchIndex(), replicator.followers())) {
+            postponeRound(busyRounds);
+        }
         advanceCommit();
     }
 
     @Override
     public void onAppendEntriesRejected(AppendEntriesRejected reply) {
+        repairRound = round;
         replicator.onRejected(reply);
     }
 

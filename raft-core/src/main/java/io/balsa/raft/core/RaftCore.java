@@ -442,6 +442,18 @@ public final class RaftCore implements Input.Handler, ServerFacts {
         return Math.max(settings.heartbeatIntervalNanos(), crowded ? settings.electionTimeoutNanos() * 2 / 5 : 0);
     }
 
+    /** The longest time between two heartbeat rounds. It exceeds the heartbeat interval only on a crowded host. */
+    public long maxHeartbeatGapNanos() {
+        long skippingNanos =
+                Math.min(2 * settings.electionTimeoutNanos(), settings.options().silenceNanos() / 5 * 2);
+        return Math.max(heartbeatIntervalNanos(), crowded ? skippingNanos : 0);
+    }
+
+    /** See {@link Input.SkippedRoundsAllowed}. */
+    public boolean maySkipRounds() {
+        return role instanceof Leader leader && leader.maySkipRounds();
+    }
+
     /**
      * Whether the timers may be stopped because no work is pending. On a leader, the given followers must also be up to
      * date, and form a quorum together with the leader.
@@ -485,6 +497,8 @@ public final class RaftCore implements Input.Handler, ServerFacts {
             role.onHostContact(contact.peer(), contact.nanos());
         } else if (input instanceof Input.Crowded host) {
             crowded = host.crowded();
+        } else if (input instanceof Input.SkippedRoundsAllowed skipping && role instanceof Leader leader) {
+            leader.allowSkippedRounds(skipping.allowed());
         } else if (input instanceof Input.SpaceNeeded) {
             snapshots.dropTrailing();
         }

@@ -60,6 +60,7 @@ public final class ConsensusAgent extends AbstractAgent {
     private boolean steady; // the last upkeep left nothing in progress
     private boolean leads; // whether this node was the leader at the last upkeep
     private long nextUpkeepNanos;
+    private long coreTimerNanos; // the core's deadline when it was last read; routine cycles may have postponed it
     private long reportedDeadlineNanos;
     private long steppedSync;
     private volatile long lastSync; // the number of the last durable Ready
@@ -246,7 +247,7 @@ public final class ConsensusAgent extends AbstractAgent {
         // Read the clock after the inboxes. Otherwise a pause in between would backdate messages, and a promise timed
         // from their arrival, such as a leader's lease, would end too soon.
         long nowNanos = clock.nanoTime();
-        boolean routine = steady && nowNanos - nextUpkeepNanos < 0 && (leads || proposals.isEmpty());
+        boolean routine = steady && !isUpkeepDue(nowNanos) && (leads || proposals.isEmpty());
         for (int i = 0; i < arrived.size(); i++) {
             inboxBytes.release(arrived.get(i).frame.remaining());
             routine = routine && isRoutine(arrived.get(i));
@@ -256,6 +257,13 @@ public final class ConsensusAgent extends AbstractAgent {
         syncsCanWait = steady && !core.awaitsSync();
         acknowledgementsCanWait = steady && leads && !core.awaitsAcknowledgements();
         return work;
+    }
+
+    private boolean isUpkeepDue(long nowNanos) {
+        if (nowNanos - coreTimerNanos >= 0) {
+            coreTimerNanos = core.nextDeadlineNanos();
+        }
+        return nowNanos - coreTimerNanos >= 0 || nowNanos - nextUpkeepNanos >= 0;
     }
 
     private boolean isRoutine(Arrived arrived) {
@@ -343,11 +351,18 @@ public final class ConsensusAgent extends AbstractAgent {
         times.afterFullCycle(core, nowNanos);
         leads = core.role() == RaftRole.LEADER;
         steady = upkeep.isSteady() && (leads || batching.isEmpty());
+        // A duty that is not steady may wait for the replies to heartbeats.
+        boolean maySkipRounds = leads && steady && core.isCrowded();
+        if (maySkipRounds != core.maySkipRounds()) {
+            dispatcher.step(new Input.SkippedRoundsAllowed(maySkipRounds));
+        }
         reportedDeadlineNanos = nowNanos;
-        // A little more than a heartbeat interval, so that a follower usually receives the next heartbeat first.
-        long pauseNanos = core.heartbeatIntervalNanos() + core.heartbeatIntervalNanos() / 4;
-        nextUpkeepNanos =
-                upkeep.earlierAppendDeadline(nowNanos + Math.min(pauseNanos, core.nextDeadlineNanos() - nowNanos));
+        // A little more than the time between heartbeats, so that a follower usually receives the next heartbeat first.
+        // A leader keeps
+        // its pace while it skips rounds, because it watches its state machine and publishes its followers' progress.
+        long gapNanos = leads ? core.heartbeatIntervalNanos() : core.maxHeartbeatGapNanos();
+        nextUpkeepNanos = upkeep.earlierAppendDeadline(nowNanos + gapNanos + gapNanos / 4);
+        coreTimerNanos = core.nextDeadlineNanos();
         return work;
     }
 
