@@ -221,7 +221,8 @@ final class Cluster {
         }
 
         private void startHost(Seams seams, List<Member> voters) {
-            HostParts.Limits limits = new HostParts.Limits(1, Workload.APPLY_THREADS, 2, 256, 128, group -> false, 8);
+            HostParts.Limits limits = new HostParts.Limits(
+                    1, Workload.APPLY_THREADS, 2, 256, workload.isCrowded() ? 0 : 128, group -> false, 8);
             HostRuntime host = new HostRuntime(
                     new HostParts(
                             NAME,

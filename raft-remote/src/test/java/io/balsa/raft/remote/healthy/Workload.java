@@ -134,6 +134,11 @@ record Workload(
         };
     }
 
+    /** Whether the hosts act as if hundreds of other groups were awake, so that their leaders skip heartbeats. */
+    boolean isCrowded() {
+        return Draws.stream(seed, "crowd").nextBoolean();
+    }
+
     int leaderFactor() {
         return cost == Cost.HIGHER_ON_LEADER ? LEADER_FACTOR : 1;
     }

@@ -37,6 +37,10 @@ public enum HostCounter implements Floor {
     CALM_WAKE_UPS("wake-ups that kept the leader", 1_000),
     /** A replica lengthened its heartbeat interval, because its host had many active replicas. */
     CROWDED("replicas on a crowded host", 10_000),
+    /** A leader on a crowded host skipped a round of heartbeats, because its followers had acknowledged new entries. */
+    SKIPPED_ROUNDS("heartbeat rounds skipped", 1),
+    /** Leaders skipped heartbeats under a steady load, until the load stopped, the links filled, a disk slowed or faults began. */
+    SKIPPING_INTERRUPTED("steady loads interrupted", 1),
     /** A host's consensus workers fell behind, and all groups kept their leaders. */
     BACKLOGS("backlogs that kept the leaders", 300),
     /** A replica failed on a live host. */

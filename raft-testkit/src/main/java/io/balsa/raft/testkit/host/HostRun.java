@@ -116,6 +116,11 @@ public final class HostRun {
             new FullHostLinks(newCluster.apply(FullLinks.plan(cluster.plan.seed(), Hosting.GROUP_SHARE)))
                     .run(cluster.coverage);
         }
+        if (Draws.stream(cluster.plan.seed(), "busy").chance(0.3)) {
+            begin("busy groups, on new hosts");
+            new BusyGroups(newCluster.apply(FullLinks.plan(cluster.plan.seed(), Hosting.GROUP_SHARE)))
+                    .run(cluster.coverage);
+        }
     }
 
     private void runEpisode(Episode episode, double minorityCheckProbability) {

@@ -13,6 +13,7 @@ import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.event.EventEmitter;
+import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.Agent;
@@ -78,6 +79,7 @@ final class SimulatedReplica implements Probe {
     private @Nullable Runnable onActivation;
     private long publishedSnapshots;
     private long sentMessages;
+    private long roundNanos; // when this replica last sent a heartbeat
     private long highestApplied;
     private boolean hasSoleVoterMembership;
     private boolean soleVoterInSnapshot; // in the newest snapshot; before the first, in the initial membership
@@ -262,6 +264,7 @@ final class SimulatedReplica implements Probe {
             throw new InjectedFailure();
         }
         if (input instanceof Input.TimePassed time) {
+            countSkippedRound(core, time.nowNanos());
             cycleBlockingPoint.reach();
             if (seams.clock().nanoTime() != time.nowNanos()) {
                 oracle.onPausedInCycle(id, seams.clock().nanoTime());
@@ -275,6 +278,15 @@ final class SimulatedReplica implements Probe {
             onFromHost(fromHost);
         } else if (input instanceof Input.Received received) {
             cluster.world.log(Trace.MessageEvent.DELIVERED, received.message());
+        }
+    }
+
+    private void countSkippedRound(RaftCore core, long nowNanos) {
+        if (core.maySkipRounds()
+                && nowNanos - roundNanos > core.heartbeatIntervalNanos()
+                && core.nextDeadlineNanos() - nowNanos > 0) {
+            roundNanos = nowNanos;
+            cluster.coverage.count(HostCounter.SKIPPED_ROUNDS);
         }
     }
 
@@ -314,6 +326,9 @@ final class SimulatedReplica implements Probe {
     @Override
     public void onSend(Message message) {
         sentMessages++;
+        if (message instanceof Heartbeat) {
+            roundNanos = seams.clock().nanoTime();
+        }
         oracle.onSent(message);
     }
 
