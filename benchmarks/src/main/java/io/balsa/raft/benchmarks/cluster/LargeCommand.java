@@ -32,6 +32,7 @@ public final class LargeCommand implements Callable<Integer> {
     private static final String UNREADY = "% of checks with an unready leader";
     private static final String RECEIVED = "bytes received per command byte";
     private static final List<String> FIGURES = List.of(SECONDS, ELECTIONS, UNREADY, RECEIVED);
+    private static final int MAX_TRIES = 2;
     private static final long POLL_MILLIS = 50;
 
     @Option(names = "--payload", converter = Numbers.Positive.class, description = "Command size in bytes.")
@@ -45,10 +46,10 @@ public final class LargeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Rounds rounds = new Rounds(FIGURES, 1);
+        Rounds rounds = new Rounds(FIGURES, MAX_TRIES, processes.calibrator());
         try (Workplace workplace = new Workplace(processes)) {
             ProcessGroup group = workplace.open(Subject.BALSA, Set.of(NodeOption.LARGE_COMMANDS));
-            Map<String, Object> facts = processes.state(group, "one command of " + payloadBytes + " bytes");
+            Map<String, Object> facts = processes.state(group, count + " rounds of one command, in new processes");
             for (int round = 1; round <= count; round++) {
                 rounds.add(round, group.label(), Setting.of("payloadBytes", payloadBytes), () -> measure(group));
             }

@@ -42,8 +42,8 @@ enum Chart {
         return file;
     }
 
-    String markdown() {
-        return "![" + title + "](" + file + ")\n\n";
+    String markdown(String directory) {
+        return "![" + title + "](" + directory + file + ")\n\n";
     }
 
     /** The rows of a run that this chart shows. */

@@ -21,6 +21,12 @@ record Origin(String machine, String commit, String built) {
         return !commit.isEmpty();
     }
 
+    /** The machine's description begins with its cores. */
+    String processor() {
+        int end = machine.indexOf(',');
+        return end < 0 ? machine : machine.substring(0, end);
+    }
+
     String inWords() {
         return (hasCommit() ? "commit `" + commit + "` (built " + built + ")" : "unrecorded commits") + ", on "
                 + machine;

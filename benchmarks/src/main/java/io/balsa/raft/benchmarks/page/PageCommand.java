@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.core.JacksonException;
 
-/** {@code page}: generates the results on the performance page. Bad input or an unsteady run changes no file. */
+/** {@code page}: generates the results on the performance page and in the README. Bad input or an unsteady run changes no file. */
 @Command(name = "page", description = "Generates the results in performance.md, and its charts, from performance.json.")
 public final class PageCommand implements Callable<Integer> {
 
@@ -28,7 +28,11 @@ public final class PageCommand implements Callable<Integer> {
 
     private static final String DATA = "performance.json";
 
-    @Option(names = "--docs", paramLabel = "DIR", description = "The directory of these files.")
+    @Option(
+            names = "--docs",
+            paramLabel = "DIR",
+            description =
+                    "The directory of these files. If it is docs/reference, the README's figures are generated too.")
     private Path docs = Path.of("docs", "reference");
 
     @Option(names = "--partial", description = "Publish the steady results, and list the others as omitted.")
@@ -136,13 +140,6 @@ public final class PageCommand implements Callable<Integer> {
         if (runs.isEmpty()) {
             throw new IllegalArgumentException("the results contain no run");
         }
-        Path page = docs.resolve("performance.md");
-        String text = Files.readString(page);
-        int begin = text.indexOf(BEGIN);
-        int end = text.indexOf(END);
-        if (begin < 0 || end < begin) {
-            throw new IllegalArgumentException(page + " needs the lines " + BEGIN + " and " + END);
-        }
         Map<Path, String> files = new HashMap<>();
         files.put(docs.resolve(DATA), Run.toJson(runs));
         Results stored = new Results(runs);
@@ -152,7 +149,22 @@ public final class PageCommand implements Callable<Integer> {
         for (Chart chart : Chart.values()) {
             stored.plottedIn(chart).ifPresent(run -> files.put(docs.resolve(chart.file()), chart.svg(run)));
         }
-        files.put(page, text.substring(0, begin) + BEGIN + "\n\n" + Sections.of(stored) + text.substring(end));
+        Path page = docs.resolve("performance.md");
+        files.put(page, withResults(page, Sections.of(stored)));
+        if (docs.toAbsolutePath().normalize().endsWith(Readme.DOCS)) {
+            Path readme = docs.resolve("../../README.md").normalize();
+            files.put(readme, withResults(readme, Readme.of(stored)));
+        }
         return files;
+    }
+
+    private static String withResults(Path file, String generated) throws IOException {
+        String text = Files.readString(file);
+        int begin = text.indexOf(BEGIN);
+        int end = text.indexOf(END);
+        if (begin < 0 || end < begin) {
+            throw new IllegalArgumentException(file + " needs the lines " + BEGIN + " and " + END);
+        }
+        return text.substring(0, begin) + BEGIN + "\n\n" + generated + text.substring(end);
     }
 }

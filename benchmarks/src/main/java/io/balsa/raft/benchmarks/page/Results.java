@@ -37,6 +37,8 @@ record Results(List<Run> runs) {
                         peak(),
                         named(Run.REMOTE),
                         named(Run.GROUPS),
+                        of(Scenario.HUGE_COMMANDS),
+                        of(Scenario.LARGEST_COMMAND),
                         of(Scenario.FAILOVER),
                         of(Scenario.GROUP_CREATION),
                         of(Scenario.HOST_STARTUP),

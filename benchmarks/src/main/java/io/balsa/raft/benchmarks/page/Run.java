@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -34,6 +35,7 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
 
     static final String RATE = "commits/s";
     static final String USEFUL = "useful commits/s";
+    static final String APPLIED = "s until applied everywhere";
     static final String P50 = "p50 us";
     static final String P99 = "p99 us";
     static final String CPU = "CPU s/million commits";
@@ -51,12 +53,14 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
 
     private static final String CLUSTER = "cluster";
     private static final String PAYLOAD = "payloadBytes";
+    private static final String BUSY = "busy groups";
     private static final List<String> COMMIT_FIGURES =
             List.of(RATE, P50, P99, CPU, ALLOCATED, ALLOCATED_BY_ALL, Rounds.JIT_PERCENT);
     private static final List<String> SETTINGS = List.of(
             "load",
             "policy",
             "groups",
+            BUSY,
             "concurrency",
             "rate",
             "commands per group",
@@ -83,6 +87,7 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
             "watches",
             "leases");
     private static final int PAYLOAD_BYTES = 256;
+    private static final int MIB = 1 << 20;
 
     /** One subject under one load. */
     record Row(JsonNode fields) {
@@ -112,6 +117,19 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
             return Stream.of("jgroups-raft", "sofa-jraft", "ratis").anyMatch(subject()::startsWith);
         }
 
+        /** A peer's name in prose. */
+        String library() {
+            return switch (subject().replace("-tls", "")) {
+                case "sofa-jraft" -> "SOFAJRaft";
+                case "ratis" -> "Apache Ratis";
+                default -> subject().replace("-tls", "");
+            };
+        }
+
+        boolean hasIdleGroups() {
+            return fields.has(BUSY);
+        }
+
         /** The main figure's lowest value in any undisturbed round. */
         double lowest() {
             return Math.min(value(SLOWEST), value(FASTEST));
@@ -129,6 +147,10 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
             return fields.path(PAYLOAD).asInt(fields.path("payload").asInt(PAYLOAD_BYTES));
         }
 
+        double payloadMib() {
+            return (double) payloadBytes() / MIB;
+        }
+
         /** The times, in seconds, at which a cold start has a rate. */
         IntStream curveSeconds() {
             return IntStream.iterate(
@@ -139,10 +161,15 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
 
         String load() {
             String size = isOpenLoop() ? whole(value("rate")) + "/s" : whole(value("concurrency"));
-            return kind() + ", " + size + (fields.has("groups") ? ", " + whole(value("groups")) + " groups" : "")
-                    + (payloadBytes() == PAYLOAD_BYTES
-                            ? ""
-                            : ", " + Table.significant(payloadBytes() / 1024.0) + " KiB");
+            return kind() + ", " + size + (fields.has("groups") ? ", " + groups() : "") + unusualPayload();
+        }
+
+        private String groups() {
+            return (hasIdleGroups() ? whole(value(BUSY)) + " busy of " : "") + whole(value("groups")) + " groups";
+        }
+
+        private String unusualPayload() {
+            return payloadBytes() == PAYLOAD_BYTES ? "" : ", " + Table.significant(payloadBytes() / 1024.0) + " KiB";
         }
 
         String loadInWords() {
@@ -150,8 +177,7 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
                 return whole(value("rate")) + " " + (kind().endsWith("-reads") ? kind().replace('-', ' ') : "commands")
                         + "/s";
             }
-            return (fields.has("groups") ? whole(value("groups")) + " groups, " : "") + whole(value("concurrency"))
-                    + " outstanding";
+            return (fields.has("groups") ? groups() + ", " : "") + whole(value("concurrency")) + " outstanding";
         }
 
         /** Every parameter with its name, except switches that are off. */
@@ -201,6 +227,12 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
     private static String variant(JsonNode run) {
         List<Row> rows = run.path("medians").valueStream().map(Row::new).toList();
         List<String> kinds = rows.stream().map(Row::kind).distinct().toList();
+        if (!rows.isEmpty()
+                && rows.stream()
+                        .allMatch(row ->
+                                row.payloadBytes() >= MIB && row.subject().equals("balsa"))) {
+            return " huge";
+        }
         return (rows.stream().anyMatch(row -> row.payloadBytes() > PAYLOAD_BYTES) ? " large" : "")
                 + (rows.stream().anyMatch(Row::usesTls) ? " tls" : "")
                 + (kinds.equals(List.of("virtual")) ? " virtual" : "");
@@ -217,7 +249,7 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
         List<Row> rows = new ArrayList<>();
         for (JsonNode median : report.path("medians")) {
             Row row = new Row(median);
-            standard &= command.startsWith(CLUSTER)
+            standard &= command.startsWith(CLUSTER) || command.equals(Scenario.LARGEST_COMMAND.command())
                     ? row.payloadBytes() >= PAYLOAD_BYTES
                     : row.payloadBytes() == PAYLOAD_BYTES;
             boolean otherBuild = row.subject().contains("@");
@@ -269,7 +301,7 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
             return;
         }
         double[] values = sorted(clean, figure);
-        boolean isTime = figure.endsWith(" ms") || figure.endsWith(" us");
+        boolean isTime = figure.endsWith(" ms") || figure.endsWith(" us") || figure.equals(APPLIED);
         median.put(isTime ? FASTEST : SLOWEST, values[0]);
         median.put(isTime ? SLOWEST : FASTEST, values[values.length - 1]);
         // An open loop's rate is given, so only its latency can vary.
@@ -333,6 +365,8 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
             case CLUSTER, "cluster tls" -> "Peak rate";
             case REMOTE -> "Remote client";
             case GROUPS -> "Many groups";
+            case "cluster huge" -> "Large commands";
+            case "large" -> "The largest command";
             case "failover" -> "Failover";
             case "groups creation", "groups startup", "groups idle" -> "Idle groups";
             default -> command;
@@ -362,9 +396,27 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
         return rows.stream().filter(row -> setting(row).equals(setting)).toList();
     }
 
+    Stream<Row> rowsOf(String subject) {
+        return rows.stream().filter(row -> row.subject().equals(subject));
+    }
+
+    /** The subject's first row with the highest value of this parameter. */
+    Optional<Row> heaviest(String subject, String parameter) {
+        return rowsOf(subject).reduce((first, next) -> next.value(parameter) > first.value(parameter) ? next : first);
+    }
+
+    /** The other libraries in this row's setting, with TLS if it has TLS. */
+    Stream<Row> peers(Row own) {
+        return rowsAt(setting(own)).stream().filter(row -> row.isPeer() && row.usesTls() == own.usesTls());
+    }
+
+    Optional<Row> fastestPeer(Row own) {
+        return peers(own).max(Comparator.comparingDouble(peer -> peer.value(RATE)));
+    }
+
     /** A row's setting in words. */
     String setting(Row row) {
-        return scenario().isPresent() ? row.parameters() : row.load();
+        return scenario().isPresent() ? row.parameters() + row.unusualPayload() : row.load();
     }
 
     /** A row's figure divided by another subject's in the same setting; NaN if there is none. */

@@ -5,13 +5,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The measurements other than commit rates on loopback that the data file stores. */
+/** The measurements other than comparisons of commit rates on loopback that the data file stores. */
 enum Scenario {
     ZONES("zones cluster", Run.REQUEST_FIGURES),
     ZONES_TLS("zones cluster tls", Run.REQUEST_FIGURES),
     REGIONS("regions cluster", Run.REQUEST_FIGURES),
     THIN_LINK("thin snapshot", Run.TRANSFER_FIGURES),
     LONG_LINK("long snapshot", Run.TRANSFER_FIGURES),
+    HUGE_COMMANDS("cluster huge", List.of(Run.RATE, Run.P50, Run.P99)),
+    LARGEST_COMMAND(
+            "large",
+            List.of(Run.APPLIED, "elections", "% of checks with an unready leader", "bytes received per command byte")),
     COLD_START(
             "cold-start",
             Stream.concat(RateCurve.COMPARED.stream(), Stream.of(RateCurve.JIT_SECONDS))

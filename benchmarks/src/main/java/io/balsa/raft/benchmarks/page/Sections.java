@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 /** The generated Markdown of the page. A section without results is absent. */
 final class Sections {
 
+    private static final String RATES = "Commits/s (range of rounds)";
     private static final String LEGEND = """
             In the plots, a bar is the median of the rounds, and a black line is their range. Where the rounds of two subjects overlap, their
             difference is unproven. `null` is the [baseline](#method): replication without Raft.
@@ -19,7 +20,7 @@ final class Sections {
 
             """;
     private static final String OVERLOAD = """
-            A commit is *useful* if it is acknowledged within 3 s. The `-limited` [subjects](#method-for-overload) bound their queues, and
+            A commit is *useful* if it is acknowledged within 3 s. The `-limited` [subjects](../../benchmarks/README.md#overload) bound their queues, and
             `balsa-remote` proposes through a client with a timeout.
 
             """;
@@ -33,8 +34,11 @@ final class Sections {
 
             """;
     private static final String GROUPS = """
-            `groups` spreads the commands over that many groups on three hosts. `host` sends them all to one group.
-
+            `groups` spreads the commands over that many groups on three hosts, and `host` sends them all to one group. Where only some groups
+            are busy, the others are idle and have logs.
+            """;
+    private static final String GROUPS_PEER = """
+            SOFAJRaft ran after the others, not in turns with them, and with at most 100 groups. Its logs grow, while Balsa recycles its log.
             """;
 
     private final Results results;
@@ -48,21 +52,19 @@ final class Sections {
     }
 
     private String text() {
-        return "## Summary\n\n" + Summary.of(results) + LEGEND
-                + plot("Latency across zones", ZONES, Chart.ZONES)
-                + plot("Useful work under overload", OVERLOAD, Chart.OVERLOAD)
-                + plot("Peak rate", PEAK, Chart.PEAK)
-                + "## Details\n\n"
-                + section("Tail latency and reads across zones", results.of(Scenario.ZONES), Sections::latencies)
-                + section("Rates and their ranges", results.plottedIn(Chart.PEAK), Sections::peakRates)
+        return "## Results\n\n" + Summary.of(results) + LEGEND
+                + plot("Latency across zones", ZONES, Chart.ZONES, Sections::latencies)
+                + plot("Useful work under overload", OVERLOAD, Chart.OVERLOAD, run -> "")
+                + plot("Peak rate", PEAK, Chart.PEAK, Sections::peakRates)
                 + section("Remote client", results.named(Run.REMOTE), run -> REMOTE + rates(run))
                 + section("Many groups", results.named(Run.GROUPS), Sections::groups)
+                + largeCommands()
                 + recovery()
                 + conditions();
     }
 
-    private String plot(String title, String introduction, Chart chart) {
-        return section(title, results.plottedIn(chart), run -> introduction + chart.markdown());
+    private String plot(String title, String introduction, Chart chart, Function<Run, String> table) {
+        return section(title, results.plottedIn(chart), run -> introduction + chart.markdown("") + table.apply(run));
     }
 
     private static String section(String title, Optional<Run> source, Function<Run, String> text) {
@@ -76,12 +78,13 @@ final class Sections {
     }
 
     private static String rates(Run run) {
-        return Table.of("Commits/s (range of rounds)", run, row -> Table.withRange(row, Run.RATE));
+        return Table.of(RATES, run, row -> Table.withRange(row, Run.RATE));
     }
 
     private static String groups(Run run) {
         boolean hasPeer = run.rows().stream().anyMatch(Run.Row::isPeer);
-        return GROUPS + rates(run) + (hasPeer ? "SOFAJRaft ran after the others, not in turns with them.\n\n" : "");
+        return GROUPS + (hasPeer ? GROUPS_PEER : "") + "\n"
+                + Table.byLoad(RATES, run, row -> Table.withRange(row, Run.RATE));
     }
 
     private static String peakRates(Run run) {
@@ -95,15 +98,35 @@ final class Sections {
                                 + Table.list(compiling) + ". A longer warm-up would raise those rates.\n\n");
     }
 
+    private String largeCommands() {
+        return measurements(
+                "Large commands",
+                lines(
+                                Scenario.HUGE_COMMANDS,
+                                row -> "Commands of " + mib(row) + ", " + row.loadInWords() + ", in MiB/s",
+                                row -> Table.withRange(row, Run.RATE, row.payloadMib()))
+                        + lines(
+                                Scenario.LARGEST_COMMAND,
+                                Run.APPLIED,
+                                row -> "One command of " + mib(row) + " until all nodes have applied it, in s"));
+    }
+
+    private static String mib(Run.Row row) {
+        return Table.significant(row.payloadMib()) + " MiB";
+    }
+
     private String recovery() {
         String lines = lines(Scenario.FAILOVER, "first commit ms", row -> "Failover after " + row.signal() + ", in ms")
                 + lines(Scenario.GROUP_CREATION, "all have leaders ms", row -> "Creating " + untilLed(row))
                 + lines(Scenario.HOST_STARTUP, "all have leaders ms", row -> "Restarting " + untilLed(row))
                 + lines(Scenario.IDLE_HOSTS, "heap KiB/replica", row -> "Heap per group " + idle(row) + ", in KiB");
+        return measurements("Recovery and idle groups", lines);
+    }
+
+    private static String measurements(String title, String lines) {
         return lines.isEmpty()
                 ? ""
-                : heading("Recovery and idle groups") + Table.header("Measurement", List.of("Median (range of rounds)"))
-                        + lines + "\n";
+                : heading(title) + Table.header("Measurement", List.of("Median (range of rounds)")) + lines + "\n";
     }
 
     private static String untilLed(Run.Row row) {
@@ -116,9 +139,13 @@ final class Sections {
     }
 
     private String lines(Scenario scenario, String figure, Function<Run.Row, String> label) {
+        return lines(scenario, label, row -> Table.withRange(row, figure));
+    }
+
+    private String lines(Scenario scenario, Function<Run.Row, String> label, Function<Run.Row, String> cell) {
         return results.of(scenario).stream()
                 .flatMap(run -> run.rows().stream())
-                .map(row -> Table.line(label.apply(row), List.of(Table.withRange(row, figure))))
+                .map(row -> Table.line(label.apply(row), List.of(cell.apply(row))))
                 .collect(Collectors.joining());
     }
 

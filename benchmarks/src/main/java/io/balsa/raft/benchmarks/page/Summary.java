@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The page's opening list. Each item is given one run, so it cannot compare figures across runs. */
 final class Summary {
@@ -37,11 +36,11 @@ final class Summary {
     }
 
     private static Optional<String> zones(Run run) {
-        return heaviest(run, "balsa", "rate").map(own -> {
-            String peer = peers(run, own)
+        return run.heaviest("balsa", "rate").map(own -> {
+            String peer = run.peers(own)
                     .min(Comparator.comparingDouble(row -> row.value(Run.P50)))
                     .map(row -> " The fastest other library, " + Table.code(row.subject()) + ", has a median of "
-                            + Table.millis(row, Run.P50) + " ms" + overlap(own, row) + ".")
+                            + Table.millis(row, Run.P50) + " ms" + Table.overlap(own, row) + ".")
                     .orElse("");
             return "At " + own.loadInWords() + ", Balsa's median commit takes " + Table.millis(own, Run.P50)
                     + " ms, and its p99 is " + Table.millis(own, Run.P99) + " ms." + peer;
@@ -49,7 +48,7 @@ final class Summary {
     }
 
     private static Optional<String> overload(Run run) {
-        return heaviest(run, "balsa", "rate").map(own -> {
+        return run.heaviest("balsa", "rate").map(own -> {
             String limited = run.row("balsa-limited", run.setting(own))
                     .map(row -> ", and " + Table.significant(row.value(Run.USEFUL)) + " with `maxQueueDelay` set")
                     .orElse("");
@@ -59,23 +58,24 @@ final class Summary {
     }
 
     /** The peers' logs grow, so a node that recycles its log is not compared with them. */
+    static String comparedWithPeers(Run run) {
+        return run.rows().stream().anyMatch(Run.Row::usesTls) ? "balsa-growing-tls" : "balsa-growing";
+    }
+
     private static Optional<String> peak(Run run) {
-        String subject = run.rows().stream().anyMatch(Run.Row::usesTls) ? "balsa-growing-tls" : "balsa-growing";
-        return heaviest(run, subject, "concurrency").map(own -> {
-            List<String> leads = rowsOf(run, subject)
-                    .flatMap(row -> peers(run, row)
-                            .max(Comparator.comparingDouble(peer -> peer.value(Run.RATE)))
-                            .map(peer -> rateRatio(row, peer))
-                            .stream())
+        String subject = comparedWithPeers(run);
+        return run.heaviest(subject, "concurrency").map(own -> {
+            List<String> leads = run.rowsOf(subject)
+                    .flatMap(row -> run.fastestPeer(row).map(peer -> rateRatio(row, peer)).stream())
                     .toList();
             return "With " + (own.usesTls() ? "mutual TLS and " : "") + "a growing log, Balsa commits "
-                    + Table.significant(own.value(Run.RATE)) + " commands a second at " + own.loadInWords() + "."
+                    + Table.rate(own) + " commands a second at " + own.loadInWords() + "."
                     + (leads.isEmpty() ? "" : " The ratio to the fastest other library is " + Table.list(leads) + ".");
         });
     }
 
     private static String tls(Run run) {
-        List<String> ratios = rowsOf(run, "balsa-growing-tls")
+        List<String> ratios = run.rowsOf("balsa-growing-tls")
                 .flatMap(own -> run.row("balsa-growing", run.setting(own)).map(plain -> rateRatio(own, plain)).stream())
                 .toList();
         return ratios.isEmpty()
@@ -85,14 +85,19 @@ final class Summary {
     }
 
     private static Optional<String> remote(Run run) {
-        return heaviest(run, "remote", "concurrency")
+        return run.heaviest("remote", "concurrency")
                 .map(own -> "A `RaftClient` reaches " + share(run, own) + " of the rate in the leader's process.");
     }
 
     private static Optional<String> groups(Run run) {
-        return heaviest(run, "groups", "groups")
-                .map(own -> "Together, " + Run.whole(own.value("groups")) + " active groups reach " + share(run, own)
-                        + " of the rate of one group.");
+        List<String> leads = run.rowsOf("groups")
+                .flatMap(own -> run.fastestPeer(own).map(peer -> rateRatio(own, peer)).stream())
+                .toList();
+        return run.only(row -> !row.hasIdleGroups())
+                .heaviest("groups", "groups")
+                .map(own -> "Together, " + Run.whole(own.value("groups")) + " active groups commit " + Table.rate(own)
+                        + " commands a second, " + share(run, own) + " of the rate of one group."
+                        + (leads.isEmpty() ? "" : " The ratio to SOFAJRaft is " + Table.list(leads) + "."));
     }
 
     private static Optional<String> failover(Run run) {
@@ -109,22 +114,6 @@ final class Summary {
 
     private static String rateRatio(Run.Row own, Run.Row other) {
         return Table.ratio(own.value(Run.RATE) / other.value(Run.RATE)) + " at " + own.loadInWords()
-                + overlap(own, other);
-    }
-
-    private static String overlap(Run.Row own, Run.Row other) {
-        return own.lowest() <= other.highest() && other.lowest() <= own.highest() ? " (the rounds overlap)" : "";
-    }
-
-    private static Stream<Run.Row> peers(Run run, Run.Row own) {
-        return run.rowsAt(run.setting(own)).stream().filter(row -> row.isPeer() && row.usesTls() == own.usesTls());
-    }
-
-    private static Optional<Run.Row> heaviest(Run run, String subject, String parameter) {
-        return rowsOf(run, subject).max(Comparator.comparingDouble(row -> row.value(parameter)));
-    }
-
-    private static Stream<Run.Row> rowsOf(Run run, String subject) {
-        return run.rows().stream().filter(row -> row.subject().equals(subject));
+                + Table.overlap(own, other);
     }
 }

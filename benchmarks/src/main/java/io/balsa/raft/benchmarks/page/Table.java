@@ -27,6 +27,19 @@ final class Table {
         return table + "\n";
     }
 
+    /** A line for each load, and a column for each subject. */
+    static String byLoad(String title, Run run, Function<Run.Row, String> cell) {
+        StringBuilder table = new StringBuilder(
+                header(title, run.subjects().stream().map(Table::code).toList()));
+        for (String setting : run.settings()) {
+            List<String> cells = run.subjects().stream()
+                    .map(subject -> run.row(subject, setting).map(cell).orElse(""))
+                    .toList();
+            table.append(line(run.rowsAt(setting).get(0).loadInWords(), cells));
+        }
+        return table + "\n";
+    }
+
     /** The label's column is aligned left, and the figures' right. */
     static String header(String label, List<String> figures) {
         return line(label, figures) + "|---|" + "--:|".repeat(figures.size()) + "\n";
@@ -46,6 +59,15 @@ final class Table {
         return "`" + subject + "`";
     }
 
+    static String rate(Run.Row row) {
+        return significant(row.value(Run.RATE));
+    }
+
+    /** The remark for a comparison that the rounds leave undecided. */
+    static String overlap(Run.Row own, Run.Row other) {
+        return own.lowest() <= other.highest() && other.lowest() <= own.highest() ? " (the rounds overlap)" : "";
+    }
+
     /** Converts a figure that is stored in microseconds. */
     static String millis(Run.Row row, String figure) {
         return significant(row.value(figure) / 1000);
@@ -53,10 +75,15 @@ final class Table {
 
     /** Only a run's main figure has a range. */
     static String withRange(Run.Row row, String mainFigure) {
+        return withRange(row, mainFigure, 1);
+    }
+
+    /** Like {@link #withRange(Run.Row, String)}, with each value multiplied by a factor. */
+    static String withRange(Run.Row row, String mainFigure, double factor) {
         String range = row.value(Run.CALIBRATED) == 1
                 ? "one round"
-                : significant(row.lowest()) + "–" + significant(row.highest());
-        return significant(row.value(mainFigure)) + " (" + range + count(row, Rounds.DISTURBED)
+                : significant(factor * row.lowest()) + "–" + significant(factor * row.highest());
+        return significant(factor * row.value(mainFigure)) + " (" + range + count(row, Rounds.DISTURBED)
                 + count(row, Rounds.FAILED_TRIES) + ")";
     }
 

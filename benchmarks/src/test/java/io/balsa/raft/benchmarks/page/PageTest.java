@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +103,7 @@ final class PageTest {
 
         if (Files.exists(real.resolve("performance.json"))) {
             assertCurrent(real);
+            assertThat(PageCommand.generate(real, List.of())).containsKey(Path.of("..", "README.md"));
         } else {
             assertThat(Files.readString(real.resolve("performance.md"))).doesNotContain(PageCommand.BEGIN);
         }
@@ -313,7 +315,7 @@ final class PageTest {
         assertThat(page("--add", file(zones))).isZero();
 
         assertThat(markdown())
-                .containsSubsequence("### Latency across zones", "### Peak rate", "| `balsa` | 1.23 / 9 | 1 / 2 |");
+                .containsSubsequence("### Latency across zones", "| `balsa` | 1.23 / 9 | 1 / 2 |", "### Peak rate");
         assertThat(docs.resolve(Chart.ZONES.file())).content().containsSubsequence("off the scale", ">500<");
         assertCurrent(docs);
     }
@@ -359,6 +361,105 @@ final class PageTest {
                 .isZero();
 
         assertThat(markdown()).contains("do not show what TLS costs");
+    }
+
+    @Test
+    @DisplayName("keeps a few busy groups apart from all, and compares many groups with SOFAJRaft")
+    void manyGroups() throws IOException {
+        assertThat(page(file(RESULT), manyGroupsFile())).isZero();
+
+        assertThat(markdown())
+                .containsSubsequence(
+                        "1,000 active groups commit 40,000 commands a second, 10% of the rate of one group.",
+                        "The ratio to SOFAJRaft is 20.00 at 100 groups, 1,024 outstanding.",
+                        "| 100 groups, 1,024 outstanding | 200,000 (200,000–200,000) | 400,000 (400,000–400,000) | 10,000 ",
+                        "| 1,000 groups, 1,024 outstanding | 40,000 ",
+                        "| 16 busy of 1,000 groups, 1,024 outstanding | 150,000 ")
+                .contains("Its logs grow");
+        assertCurrent(docs);
+    }
+
+    @Test
+    @DisplayName("gives the rate of large commands in bytes, and the time of the largest")
+    void largeCommands() throws IOException {
+        Map<String, Object> huge = threeRoundsOf(List.of(
+                Map.of("subject", "balsa", "concurrency", 1, "payloadBytes", 1 << 20, Run.RATE, 90),
+                Map.of("subject", "balsa", "concurrency", 1, "payloadBytes", 64 << 20, Run.RATE, 2)));
+        Map<String, Object> largest =
+                threeRoundsOf(List.of(Map.of("subject", "balsa", "payloadBytes", 128 << 20, Run.APPLIED, 1.5)));
+
+        assertThat(page(file(RESULT), runFile("cluster", huge), runFile("large", largest)))
+                .isZero();
+
+        assertThat(markdown())
+                .containsSubsequence(
+                        "| Commands of 1 MiB, 1 outstanding, in MiB/s | 90 (90–90) |",
+                        "| Commands of 64 MiB, 1 outstanding, in MiB/s | 128 (128–128) |",
+                        "| One command of 128 MiB until all nodes have applied it, in s | 1.5 (1.5–1.5) |");
+        assertCurrent(docs);
+    }
+
+    @Test
+    @DisplayName("puts its main figures into the README, and says if a comparison is undecided")
+    void readme() throws IOException {
+        Path reference = Files.createDirectories(docs.resolve(Readme.DOCS));
+        Files.copy(docs.resolve("performance.md"), reference.resolve("performance.md"));
+        Path readme = Files.copy(docs.resolve("performance.md"), docs.resolve("README.md"));
+
+        int exitCode = new CommandLine(new PageCommand())
+                .execute(
+                        "--docs", reference.toString(), file(RESULT.replace(": 30000,", ": 90000,")), manyGroupsFile());
+
+        assertThat(exitCode).isZero();
+        assertThat(Files.readString(readme))
+                .containsSubsequence(
+                        "above\n",
+                        "**90,000 commits a second** in one group, with 1,024 outstanding",
+                        "Apache Ratis, commits 90,000 (the rounds overlap).",
+                        "**200,000 commits a second** with 100 groups",
+                        "SOFAJRaft, whose logs grow, commits 10,000.",
+                        "(docs/reference/performance.svg)",
+                        "\nbelow\n")
+                .doesNotContain("stale", "zones", "failover");
+        assertCurrent(reference);
+    }
+
+    private String manyGroupsFile() throws IOException {
+        Map<String, Object> part = threeRoundsOf(List.of(
+                groupsRow("groups", 100, 100, 200_000),
+                groupsRow("host", 100, 100, 400_000),
+                groupsRow("sofa-jraft", 100, 100, 10_000),
+                groupsRow("groups", 1000, 1000, 40_000),
+                groupsRow("host", 1000, 1000, 400_000),
+                groupsRow("groups", 1000, 16, 150_000),
+                groupsRow("host", 1000, 16, 400_000)));
+        part.put("ratiosTo", "host");
+        return runFile("groups", Map.of("throughput against a one-group host", part));
+    }
+
+    private static Map<String, Object> groupsRow(String subject, int groups, int busy, int rate) {
+        Map<String, Object> row =
+                new HashMap<>(Map.of("subject", subject, "groups", groups, "concurrency", 1024, Run.RATE, rate));
+        if (busy < groups) {
+            row.put("busy groups", busy);
+        }
+        return row;
+    }
+
+    private static Map<String, Object> threeRoundsOf(List<Map<String, Object>> medians) {
+        List<Map<String, Object>> rounds = new ArrayList<>();
+        for (Map<String, Object> median : medians) {
+            Map<String, Object> round = new HashMap<>(median);
+            round.put("CPU calibration ms", 20);
+            rounds.addAll(List.of(round, round, round));
+        }
+        return new HashMap<>(Map.of("medians", medians, "rounds", rounds));
+    }
+
+    private String runFile(String command, Map<String, Object> report) throws IOException {
+        Map<String, Object> run = new HashMap<>(report);
+        run.putAll(Map.of("command", command, "machine", "2 cores", "work", "3 rounds"));
+        return file(JsonMapper.shared().writeValueAsString(run));
     }
 
     private static String stamped(String result) {
