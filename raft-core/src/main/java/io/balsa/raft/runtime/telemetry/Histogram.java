@@ -59,6 +59,11 @@ final class Histogram {
     }
 
     Latencies read() {
+        return read(0);
+    }
+
+    /** @param operations the count to report, if it exceeds the recorded one */
+    Latencies read(long operations) {
         long[] current = cells;
         long[] now = new long[current.length];
         Arrays.setAll(now, cell -> (long) CELL.getOpaque(current, cell));
@@ -67,7 +72,7 @@ final class Histogram {
             return Latencies.NONE;
         }
         return new Latencies(
-                total,
+                Math.max(operations, total),
                 Duration.ofNanos((long) SUM.getOpaque(this) / total),
                 quantile(now, total, 0.5),
                 quantile(now, total, 0.95),

@@ -60,6 +60,7 @@ public final class Meter implements Probe, Durations.Listener {
         SNAPSHOTS_RECEIVED
     }
 
+    private static final int BATCHES_PER_SAMPLE = 16;
     private static final int FIRST_READ = Count.values().length;
     private static final int FIRST_REFUSAL = FIRST_READ + ReadPolicy.values().length;
     private static final VarHandle CELL = MethodHandles.arrayElementVarHandle(long[].class);
@@ -73,7 +74,8 @@ public final class Meter implements Probe, Durations.Listener {
     private final Stopwatch toWrite = new Stopwatch(Durations.Kind.SYNC);
     private final Map<NodeId, Asked> asked = new SmallMap<>();
     private final Map<NodeId, Duration> roundTrips = new SmallMap<>();
-    private RaftRole role = RaftRole.FOLLOWER; // this field and the next two: consensus agent only
+    private RaftRole role = RaftRole.FOLLOWER; // this field and the next three: consensus agent only
+    private int writtenBatches;
     private Optional<NodeId> leader = Optional.empty();
     private long commitIndex = -1;
     private @Nullable SnapshotTimes snapshotTimes; // guarded by this
@@ -144,7 +146,7 @@ public final class Meter implements Probe, Durations.Listener {
      * @return the action that ends the read, which also runs {@code onDone}
      */
     public Runnable timeRead(ReadPolicy policy, Runnable onDone) {
-        if (policy == ReadPolicy.LOCAL || !(hasListeners(ownDurations) || hasListeners(hostDurations))) {
+        if (policy == ReadPolicy.LOCAL || !hasListeners()) {
             return onDone;
         }
         long sinceNanos = clock.nanoTime();
@@ -152,6 +154,10 @@ public final class Meter implements Probe, Durations.Listener {
             onDone.run();
             onDuration(Durations.Kind.READ, clock.nanoTime() - sinceNanos);
         };
+    }
+
+    private boolean hasListeners() {
+        return hasListeners(ownDurations) || hasListeners(hostDurations);
     }
 
     private static boolean hasListeners(@Nullable Durations durations) {
@@ -205,18 +211,19 @@ public final class Meter implements Probe, Durations.Listener {
     @Override
     public void onReady(RaftCore core, Ready ready) {
         long nowNanos = clock.nanoTime();
+        boolean timed = !(ready.mustSync() && skipsTiming(core));
         for (int i = 0; i < ready.entries().size(); i++) {
             EntryRun run = ready.entries().get(i);
             add(Count.ARRIVED, run.count());
             add(Count.ARRIVED_BYTES, run.sizeBytes());
-            toCommit.begin(run.lastIndex(), run.count(), nowNanos);
-            toApply.begin(run.lastIndex(), run.count(), nowNanos);
+            toCommit.begin(run.lastIndex(), run.count(), nowNanos, timed);
+            toApply.begin(run.lastIndex(), run.count(), nowNanos, timed);
         }
         if (!ready.entries().isEmpty()) {
             add(Count.WRITES, 1);
         }
         if (ready.mustSync()) {
-            toWrite.begin(ready.number(), 1, nowNanos);
+            toWrite.begin(ready.number(), 1, nowNanos, timed);
         }
         if (ready.commitIndex() > commitIndex) {
             add(Count.COMMITTED, ready.commitIndex() - commitIndex);
@@ -233,6 +240,14 @@ public final class Meter implements Probe, Durations.Listener {
                 roundTrips.keySet().retainAll(changed.membership().members().keySet());
             }
         }
+    }
+
+    /**
+     * On a crowded host, each batch would find its histograms evicted from the CPU's cache. A listener counts the durations that it gets,
+     * and so needs them all.
+     */
+    private boolean skipsTiming(RaftCore core) {
+        return writtenBatches++ % BATCHES_PER_SAMPLE != 0 && core.isCrowded() && !hasListeners();
     }
 
     private void onRoleChanged(Notice.RoleChanged now) {

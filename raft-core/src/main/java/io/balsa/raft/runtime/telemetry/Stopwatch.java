@@ -7,6 +7,9 @@ import java.lang.invoke.VarHandle;
 /**
  * Times numbered operations that finish in order. One thread begins them and one ends them. Beyond {@value #CAPACITY} in
  * flight, further ones are not timed. The ring grows on demand.
+ *
+ * <p>The caller may leave operations untimed, which touches neither the ring nor the histogram. The next duration then stands for those
+ * operations too. The count never includes an unfinished operation, and is exact whenever all have finished.
  */
 final class Stopwatch {
 
@@ -21,23 +24,38 @@ final class Stopwatch {
     private volatile long[] ring = EMPTY;
     private volatile long begun; // single writer
     private volatile long ended; // single writer
+    private int untimed; // operations since the last timed one; for the thread that begins them
+    private volatile long lastNumber;
+    private volatile long begunOperations; // without those that were replaced
+    private volatile long finishedOperations; // updated whenever all have finished
+    private volatile long progressNanos; // when an operation last finished, or began while none was in flight
 
     Stopwatch(Durations.Kind kind) {
         this.kind = kind;
     }
 
     /** Starts {@code count} operations ending at {@code number}, replacing any in flight from the first on. */
-    void begin(long number, long count, long nowNanos) {
+    void begin(long number, int count, long nowNanos, boolean timed) {
+        long operations = begunOperations;
+        if (operations == finishedOperations) {
+            progressNanos = nowNanos;
+        }
+        if (number - count < lastNumber) {
+            operations -= forgetFrom(number - count + 1);
+        }
+        untimed += count;
         long next = begun;
-        forgetFrom(number - count + 1, next);
-        if (next - ended < CAPACITY) {
+        if (timed && next - ended < CAPACITY) {
             long[] slots = withRoom(next);
             int slot = slotOf(slots, next);
             slots[slot] = number;
-            slots[slot + 1] = count;
+            slots[slot + 1] = untimed;
             slots[slot + 2] = nowNanos;
+            untimed = 0;
             begun = next + 1;
         }
+        lastNumber = number;
+        begunOperations = operations + count;
     }
 
     private long[] withRoom(long next) {
@@ -63,23 +81,37 @@ final class Stopwatch {
         }
     }
 
-    private void forgetFrom(long first, long next) {
+    /** Returns how many operations were forgotten. */
+    private long forgetFrom(long first) {
+        long forgotten = Math.min(untimed, lastNumber - first + 1);
+        untimed -= (int) forgotten;
         long[] slots = ring;
-        for (long sequence = next - 1; sequence >= ended; sequence--) {
+        for (long sequence = begun - 1; sequence >= ended; sequence--) {
             int slot = slotOf(slots, sequence);
-            long replaced = slots[slot] - first + 1;
-            if (replaced <= 0) {
-                return;
+            if (slots[slot] < first) {
+                break;
             }
-            slots[slot + 1] = Math.max(0, slots[slot + 1] - replaced);
+            long replaced = Math.min(slots[slot + 1], slots[slot] - first + 1);
+            slots[slot + 1] -= replaced;
+            forgotten += replaced;
             CELL.setRelease(slots, slot, first - 1);
         }
+        return forgotten;
     }
 
     /** Everything up to this number is done now. The listener gets one duration for the operations that began together. */
     void end(long number, long nowNanos, Durations.Listener listener) {
+        long operations = begunOperations; // read before lastNumber, which then covers them all
+        if (number >= lastNumber) {
+            finishedOperations = operations;
+        } else {
+            progressNanos = nowNanos;
+        }
         long oldest = ended;
         long all = begun;
+        if (oldest == all) {
+            return;
+        }
         long[] slots = ring; // read after begun, so that the ring holds every measurement counted there
         while (oldest < all && (long) CELL.getAcquire(slots, slotOf(slots, oldest)) <= number) {
             int slot = slotOf(slots, oldest);
@@ -96,11 +128,16 @@ final class Stopwatch {
 
     /** The times of all operations so far. Called by any thread. */
     Latencies read() {
-        return times.read();
+        return times.read(finishedOperations);
     }
 
     /** The approximate age of the oldest operation in flight; 0 if there is none. Called by any thread. */
     long oldestNanos(long nowNanos) {
+        long untimedNanos = finishedOperations == begunOperations ? 0 : nowNanos - progressNanos;
+        return Math.max(untimedNanos, oldestTimedNanos(nowNanos));
+    }
+
+    private long oldestTimedNanos(long nowNanos) {
         long oldest = ended;
         boolean inFlight = oldest < begun;
         long[] slots = ring;

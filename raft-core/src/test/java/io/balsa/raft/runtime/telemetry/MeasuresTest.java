@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.data.Percentage;
@@ -100,14 +101,46 @@ class MeasuresTest {
     }
 
     @Test
+    void untimedOperationsAreCountedExactlyOnceTheyFinish() {
+        Stopwatch watch = new Stopwatch(Durations.Kind.COMMIT);
+        Random random = new Random(1);
+        long last = 0;
+        long finished = 0;
+        long counted = 0;
+        for (int step = 0; step < 5000; step++) {
+            long replaced = step > 0 && random.nextInt(8) == 0 ? random.nextLong(last - finished + 1) : 0;
+            int count = 1 + random.nextInt(3);
+            last += count - replaced;
+            watch.begin(last, count, step, step % 16 == 0);
+            finished = step == 0 || random.nextInt(4) == 0 ? last : finished;
+            watch.end(finished, step + 1, (kind, nanos) -> {});
+
+            assertThat(watch.read().count()).isBetween(finished == last ? last : counted, finished);
+            counted = watch.read().count();
+        }
+    }
+
+    @Test
+    void anUntimedOperationHasAnAge() {
+        Stopwatch watch = new Stopwatch(Durations.Kind.SYNC);
+        watch.begin(1, 1, 100, false);
+        watch.begin(2, 1, 150, false);
+        assertThat(watch.oldestNanos(400)).isEqualTo(300);
+
+        watch.end(2, 500, (kind, nanos) -> {});
+
+        assertThat(watch.oldestNanos(600)).isZero();
+    }
+
+    @Test
     @DisplayName("A stopwatch times entries that end in order, up to its capacity")
     void times() {
         List<Long> reported = new ArrayList<>();
         Durations.Listener listener = (kind, nanos) -> reported.add(nanos);
         Stopwatch watch = new Stopwatch(Durations.Kind.COMMIT);
 
-        watch.begin(5, 5, 0);
-        watch.begin(7, 2, 100);
+        watch.begin(5, 5, 0, true);
+        watch.begin(7, 2, 100, true);
         watch.end(6, 1000, listener);
         assertThat(watch.read().count()).isEqualTo(5);
         watch.end(7, 1000, listener);
@@ -115,10 +148,11 @@ class MeasuresTest {
         assertThat(reported).containsExactly(1000L, 900L);
 
         for (int i = 0; i < 10_000; i++) {
-            watch.begin(10 + i, 1, 0);
+            watch.begin(10 + i, 1, 0, true);
         }
         watch.end(100_000, 1, listener);
-        assertThat(watch.read().count()).isEqualTo(7 + 4096);
+        assertThat(watch.read().count()).isEqualTo(7 + 10_000);
+        assertThat(reported).hasSize(2 + 4096);
     }
 
     @Test
@@ -128,16 +162,16 @@ class MeasuresTest {
         Durations.Listener listener = (kind, nanos) -> reported.add(nanos);
         Stopwatch watch = new Stopwatch(Durations.Kind.COMMIT);
 
-        watch.begin(4, 4, 0);
-        watch.begin(10, 6, 0);
-        watch.begin(12, 2, 500);
-        watch.begin(7, 1, 1000); // 7 to 12 of before are no more
+        watch.begin(4, 4, 0, true);
+        watch.begin(10, 6, 0, true);
+        watch.begin(12, 2, 500, true);
+        watch.begin(7, 1, 1000, true); // 7 to 12 of before are no more
         watch.end(7, 1000, listener);
 
         assertThat(watch.read().count()).isEqualTo(7);
         assertThat(reported).containsExactly(1000L, 1000L, 0L);
         assertThat(watch.oldestNanos(5000)).isZero();
-        watch.begin(8, 1, 2000);
+        watch.begin(8, 1, 2000, true);
         assertThat(watch.oldestNanos(5000)).isEqualTo(3000);
     }
 
