@@ -375,6 +375,11 @@ public final class RaftCore implements Input.Handler, ServerFacts {
         return role instanceof Leader leader && !leader.pausesCommands() && !log.isDiskBehind();
     }
 
+    /** Whether the log has space for this many more bytes that wait for the disk. Otherwise a leader may refuse commands. */
+    public boolean canCache(long bytes) {
+        return log.canCache(bytes);
+    }
+
     /** Whether two oversized entries wait for the disk, so that the cache has no space for a third. */
     public boolean awaitsOversizedWrites() {
         return log.awaitsOversizedWrites();

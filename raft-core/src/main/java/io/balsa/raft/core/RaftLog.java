@@ -240,7 +240,12 @@ final class RaftLog {
      * log must refuse more.
      */
     boolean isDiskFarBehind() {
-        return recent.bytes() / 2 > recent.maxBytes();
+        return !canCache(0);
+    }
+
+    /** Whether the disk would not be far behind after this many more bytes. */
+    boolean canCache(long bytes) {
+        return (recent.bytes() + bytes) / 2 <= recent.maxBytes();
     }
 
     /** Whether entries that wait for the disk have grown the cache beyond its limit. */

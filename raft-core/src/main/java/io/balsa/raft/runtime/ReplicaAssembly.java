@@ -255,7 +255,7 @@ final class ReplicaAssembly {
         loader = followerLoader();
         requests = new Requests(peers, apply, completer, budgets.pending(), leadership, this::onNotice);
         readProbe = new ReadProbe(core, requests, seams.clock(), watchdog.thresholdNanos());
-        pacer = new Pacer(core, parts.config(), apply.pace(), quarantine, requests, seams.clock(), wakeConsensus);
+        pacer = pacer();
         lag = lagMonitor();
         condition = new ReplicaCondition(core, watchdog, lag, readProbe, members, quarantine);
         groupState = groupStateCoordinator();
@@ -474,6 +474,18 @@ final class ReplicaAssembly {
                 : Optional.empty();
         return new GroupStateCoordinator(
                 core, groupLog, history, peers, apply, pacer, trials, parts.config(), seams.clock());
+    }
+
+    private Pacer pacer() {
+        return new Pacer(
+                core,
+                parts.config(),
+                apply.pace(),
+                quarantine,
+                requests,
+                budgets.unsynced(),
+                seams.clock(),
+                wakeConsensus);
     }
 
     private LagMonitor lagMonitor() {

@@ -221,8 +221,7 @@ public final class RunningNode implements Transport.Receiver {
 
     /** Queues the proposal; returns false if the byte budget is exhausted. */
     boolean propose(Proposal proposal, @Nullable DeferredWakeups wakeups) {
-        if (replica.budgets.unsynced().isCrowdedOut()
-                || !replica.commandCheck.reserve(proposal, replica.budgets.pending())) {
+        if (!replica.commandCheck.reserve(proposal, replica.budgets.pending())) {
             return false;
         }
         replica.consensus.propose(proposal, wakeups);

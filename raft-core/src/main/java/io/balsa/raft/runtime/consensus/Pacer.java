@@ -6,6 +6,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.apply.ApplyPace;
 import io.balsa.raft.runtime.request.Proposal;
@@ -28,6 +29,7 @@ public final class Pacer implements Duty, ProposalFilter {
     private final ApplyPace pace;
     private final Quarantine quarantine;
     private final Requests requests;
+    private final ByteBudget unsynced;
     private final ProposalQueue queue;
     private final Runnable wake;
     private final CommitTimes times = new CommitTimes();
@@ -40,13 +42,17 @@ public final class Pacer implements Duty, ProposalFilter {
     private boolean flushing;
     private volatile boolean paused;
 
-    /** @param wake wakes the consensus agent */
+    /**
+     * @param unsynced the entries that wait for the disk, which on a host includes those of other groups
+     * @param wake wakes the consensus agent
+     */
     public Pacer(
             RaftCore core,
             RaftConfig config,
             ApplyPace pace,
             Quarantine quarantine,
             Requests requests,
+            ByteBudget unsynced,
             Clock clock,
             Runnable wake) {
         this.core = core;
@@ -54,6 +60,7 @@ public final class Pacer implements Duty, ProposalFilter {
         this.pace = pace;
         this.quarantine = quarantine;
         this.requests = requests;
+        this.unsynced = unsynced;
         queue = new ProposalQueue(config, clock, requests);
         this.wake = wake;
     }
@@ -74,12 +81,21 @@ public final class Pacer implements Duty, ProposalFilter {
     /** Adds the arrivals, and returns the proposals that the core should get now. */
     List<Proposal> admit(List<Proposal> arrived, long nanos) {
         nowNanos = nanos;
-        boolean allFit = queue.isEmpty() && (arrived.isEmpty() || arrived.size() <= space() || failsEverything());
+        boolean allFit = queue.isEmpty() && (arrived.isEmpty() || fit(arrived) || failsEverything());
         List<Proposal> admitted = allFit ? arrived : throughQueue(arrived);
         if (!admitted.isEmpty() && core.hasSpaceForCommands()) {
             times.onAppend(core.lastIndex() + 1, nowNanos);
         }
         return admitted;
+    }
+
+    /** The core checks its cache before each command, so the last command's size does not matter. */
+    private boolean fit(List<Proposal> arrived) {
+        long bytes = 0;
+        for (int i = 0; i < arrived.size() - 1; i++) {
+            bytes += arrived.get(i).sizeBytes();
+        }
+        return arrived.size() <= space() && core.canCache(bytes);
     }
 
     private List<Proposal> throughQueue(List<Proposal> arrived) {
@@ -149,7 +165,9 @@ public final class Pacer implements Duty, ProposalFilter {
     private long space() {
         long commitNanos =
                 Math.min(times.commitNanos(), config.electionTimeout().toNanos());
-        return paused || core.awaitsOversizedWrites()
+        // No event reports that a host's disk has caught up, so the commands wait for the next sync, reply or
+        // heartbeat.
+        return paused || core.awaitsOversizedWrites() || unsynced.isCrowdedOut()
                 ? 0
                 : pace.window(commitNanos, nowNanos) - (core.lastIndex() - pace.appliedIndex());
     }
