@@ -61,7 +61,7 @@ public final class JacksonCodec<T> implements Codec<T> {
     }
 
     private static final String REMEDY =
-            "use JacksonCodec.canonical, and migrate the keys already stored (docs/guides/json-codec.md)";
+            "use JacksonCodec.canonical, and migrate the keys already stored (docs/operating/upgrades.md)";
 
     /** Once a snapshot has had its share of whole checks, its small values are checked at the start of each such span of bytes. */
     private static final int SPAN_BYTES = 64 << 10;
