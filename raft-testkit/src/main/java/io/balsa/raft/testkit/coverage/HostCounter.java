@@ -38,9 +38,9 @@ public enum HostCounter implements Floor {
     /** A replica lengthened its heartbeat interval, because its host had many active replicas. */
     CROWDED("replicas on a crowded host", 10_000),
     /** A leader on a crowded host skipped a round of heartbeats, because its followers had acknowledged new entries. */
-    SKIPPED_ROUNDS("heartbeat rounds skipped", 1),
+    SKIPPED_ROUNDS("heartbeat rounds skipped", 5_000),
     /** Leaders skipped heartbeats under a steady load, until the load stopped, the links filled, a disk slowed or faults began. */
-    SKIPPING_INTERRUPTED("steady loads interrupted", 1),
+    SKIPPING_INTERRUPTED("steady loads interrupted", 150),
     /** A host's consensus workers fell behind, and all groups kept their leaders. */
     BACKLOGS("backlogs that kept the leaders", 300),
     /** A replica failed on a live host. */

@@ -44,12 +44,21 @@ final class BusyEpisodes {
         cluster.awaitResult("a command to be applied", block);
     }
 
+    /** A replica that finds its database corrupt hands over and refuses requests. The group must then serve a repeated request. */
     private void requireQuickSuccess(SimulatedGroup group, CompletableFuture<?> request) {
+        long sinceNanos = cluster.world.nowNanos() - ELECTION_TIMEOUT;
         cluster.await(
                 "G3",
                 "a request to " + group + " to succeed",
                 ELECTION_TIMEOUT,
-                () -> HostCluster.hasSucceeded(request));
+                () -> HostCluster.hasSucceeded(request) || (request.isDone() && foundCorruption(group, sinceNanos)));
+        if (request.isCompletedExceptionally()) {
+            group.retryUntilDone(group.hosts, group::write);
+        }
+    }
+
+    private static boolean foundCorruption(SimulatedGroup group, long sinceNanos) {
+        return group.hosts.stream().anyMatch(host -> host.database(group).wasFoundCorruptSince(sinceNanos));
     }
 
     /**
