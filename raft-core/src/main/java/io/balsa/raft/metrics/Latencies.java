@@ -6,7 +6,7 @@ import java.time.Duration;
  * A latency distribution since the node started, accurate to 7 %. All values are zero without samples.
  *
  * <p>While a host has many groups awake, its replicas time only one batch in 16, unless a metrics registry records the durations. The
- * count may then trail by that many batches, and is exact once the replica is idle.
+ * count may then trail by some batches, and is exact once the replica is idle.
  *
  * @param count the number of operations
  * @param mean the mean

@@ -60,7 +60,8 @@ public final class Meter implements Probe, Durations.Listener {
         SNAPSHOTS_RECEIVED
     }
 
-    private static final int BATCHES_PER_SAMPLE = 16;
+    private static final int SAMPLE_BITS = 4; // one batch in 16
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L; // spreads any times evenly over the high bits
     private static final int FIRST_READ = Count.values().length;
     private static final int FIRST_REFUSAL = FIRST_READ + ReadPolicy.values().length;
     private static final VarHandle CELL = MethodHandles.arrayElementVarHandle(long[].class);
@@ -75,7 +76,7 @@ public final class Meter implements Probe, Durations.Listener {
     private final Map<NodeId, Asked> asked = new SmallMap<>();
     private final Map<NodeId, Duration> roundTrips = new SmallMap<>();
     private RaftRole role = RaftRole.FOLLOWER; // this field and the next three: consensus agent only
-    private int writtenBatches;
+    private boolean hasTimedEntries;
     private Optional<NodeId> leader = Optional.empty();
     private long commitIndex = -1;
     private @Nullable SnapshotTimes snapshotTimes; // guarded by this
@@ -211,7 +212,7 @@ public final class Meter implements Probe, Durations.Listener {
     @Override
     public void onReady(RaftCore core, Ready ready) {
         long nowNanos = clock.nanoTime();
-        boolean timed = !(ready.mustSync() && skipsTiming(core));
+        boolean timed = !(ready.mustSync() && skipsTiming(core, nowNanos));
         for (int i = 0; i < ready.entries().size(); i++) {
             EntryRun run = ready.entries().get(i);
             add(Count.ARRIVED, run.count());
@@ -221,6 +222,7 @@ public final class Meter implements Probe, Durations.Listener {
         }
         if (!ready.entries().isEmpty()) {
             add(Count.WRITES, 1);
+            hasTimedEntries = true;
         }
         if (ready.mustSync()) {
             toWrite.begin(ready.number(), 1, nowNanos, timed);
@@ -244,10 +246,11 @@ public final class Meter implements Probe, Durations.Listener {
 
     /**
      * On a crowded host, each batch would find its histograms evicted from the CPU's cache. A listener counts the durations that it gets,
-     * and so needs them all.
+     * and so needs them all. The clock picks the samples, because groups under an even load would count their batches in step.
      */
-    private boolean skipsTiming(RaftCore core) {
-        return writtenBatches++ % BATCHES_PER_SAMPLE != 0 && core.isCrowded() && !hasListeners();
+    private boolean skipsTiming(RaftCore core, long nowNanos) {
+        boolean isSample = !hasTimedEntries || (nowNanos * GOLDEN_RATIO) >>> (Long.SIZE - SAMPLE_BITS) == 0;
+        return !isSample && core.isCrowded() && !hasListeners();
     }
 
     private void onRoleChanged(Notice.RoleChanged now) {
