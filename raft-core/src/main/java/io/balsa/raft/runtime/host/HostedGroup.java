@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.host;
 
 import io.balsa.raft.ClientAddresses;
 import io.balsa.raft.Levels;
+import io.balsa.raft.RaftStatus;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -66,6 +67,9 @@ final class HostedGroup implements Hosting {
                 shared.probe(),
                 Optional.of(this));
         node = host.parts().replicas().build(id, initial, storage, transport, seams);
+        if (storage instanceof EarlyCompaction compaction) {
+            compaction.compactEarlyIf(this::isIdleOnAllMembers);
+        }
         node.reportTo(host.totals().durations());
     }
 
@@ -302,6 +306,18 @@ final class HostedGroup implements Hosting {
     public void onQuiescence(Optional<Set<NodeId>> peers) {
         quiescentWith = peers;
         countAwake(peers.isEmpty());
+    }
+
+    /** A follower does not know the other followers' logs. Its leader quiesces only with the live hosts that have the whole log. */
+    private boolean isIdleOnAllMembers() {
+        Optional<Set<NodeId>> peers = quiescentWith;
+        if (peers.isEmpty()) {
+            return false;
+        }
+        RaftStatus status = node.status();
+        return status.membership().members().keySet().stream()
+                .filter(member -> !member.equals(status.identity().node()))
+                .allMatch(member -> status.isLeader() ? peers.get().contains(member) : isLive(member));
     }
 
     boolean isQuiescent() {

@@ -220,7 +220,7 @@ public final class SharedFileStorage implements HostStorage {
          * Sets how much log all groups together may retain before the host snapshots and compacts the groups that
          * retain the most. The log's files take about twice the retained bytes, plus four segments.
          *
-         * <p>Unless this is set, the host also compacts a group whose entries the collector keeps copying.
+         * <p>Unless this is set, the host also compacts an idle group whose entries the collector keeps copying.
          *
          * @param bytes positive; default four segments
          */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.runtime.host.EarlyCompaction;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -33,6 +34,7 @@ class CopiedGroupsTest {
     private Storage idle;
     private Storage busy;
     private long busyIndex;
+    private boolean allMembersAreUp = true;
 
     @AfterEach
     void close() {
@@ -43,6 +45,7 @@ class CopiedGroupsTest {
         host = builder.build();
         host.open(HOST);
         idle = openGroup(IDLE);
+        ((EarlyCompaction) idle).compactEarlyIf(() -> allMembersAreUp);
         busy = openGroup(2);
     }
 
@@ -92,6 +95,18 @@ class CopiedGroupsTest {
         append(idle, 1, IDLE_BYTES);
 
         assertThat(listedAfter(4)).containsExactly(2, 4);
+    }
+
+    @Test
+    void aGroupWaitsUntilNoMemberNeedsItsEntries() {
+        open();
+        append(idle, 1, IDLE_BYTES);
+        allMembersAreUp = false;
+        assertThat(listedAfter(3)).isEmpty();
+
+        allMembersAreUp = true;
+
+        assertThat(listedAfter(1)).containsExactly(1);
     }
 
     @Test

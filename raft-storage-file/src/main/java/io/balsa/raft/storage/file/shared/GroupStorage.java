@@ -2,6 +2,7 @@ package io.balsa.raft.storage.file.shared;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.runtime.host.EarlyCompaction;
 import io.balsa.raft.runtime.host.StagedCreation;
 import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryRun;
@@ -27,10 +28,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One group's view of a shared store. It holds a file or buffer of its own only while a snapshot is open. */
-public final class GroupStorage implements Storage, StagedCreation, Snapshots.Owner {
+public final class GroupStorage implements Storage, StagedCreation, EarlyCompaction, Snapshots.Owner {
 
     private static final long REPORT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -42,6 +44,7 @@ public final class GroupStorage implements Storage, StagedCreation, Snapshots.Ow
     private final int id;
     private final AtomicBoolean closed = new AtomicBoolean();
     private OpenRequest request = OpenRequest.NONE;
+    private volatile BooleanSupplier mayCompactEarly = () -> false;
     private volatile @Nullable Opened opened;
     private volatile @Nullable CorruptSnapshot corruptSnapshot;
 
@@ -325,6 +328,15 @@ public final class GroupStorage implements Storage, StagedCreation, Snapshots.Ow
     long snapshotGeneration() {
         Opened group = opened;
         return group == null ? 0 : group.snapshots.generation();
+    }
+
+    @Override
+    public void compactEarlyIf(BooleanSupplier harmless) {
+        mayCompactEarly = harmless;
+    }
+
+    boolean mayCompactEarly() {
+        return mayCompactEarly.getAsBoolean();
     }
 
     /** The size of the latest snapshot; 0 if there is none. */

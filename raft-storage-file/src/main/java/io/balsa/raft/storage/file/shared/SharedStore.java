@@ -230,6 +230,7 @@ public final class SharedStore implements Closeable {
             GroupIndex index = indexes.get(id);
             if (storage != null
                     && index != null
+                    && storage.mayCompactEarly()
                     && index.takeMovedBytesAbove(Math.max(MIN_COPIED_BYTES, storage.snapshotBytes()))) {
                 copied.add(id);
             }
