@@ -249,9 +249,8 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
         List<Row> rows = new ArrayList<>();
         for (JsonNode median : report.path("medians")) {
             Row row = new Row(median);
-            standard &= command.startsWith(CLUSTER) || command.equals(Scenario.LARGEST_COMMAND.command())
-                    ? row.payloadBytes() >= PAYLOAD_BYTES
-                    : row.payloadBytes() == PAYLOAD_BYTES;
+            boolean allowsLarge = command.startsWith(CLUSTER) || command.equals(Scenario.LARGEST_COMMAND.command());
+            standard &= allowsLarge ? row.payloadBytes() >= PAYLOAD_BYTES : row.payloadBytes() == PAYLOAD_BYTES;
             boolean otherBuild = row.subject().contains("@");
             boolean failed = facts.path(Report.FAILED_SUBJECTS).has(row.subject());
             if (median instanceof ObjectNode fields && fields.has(figures.get(0)) && !otherBuild && !failed) {

@@ -358,8 +358,7 @@ public final class ConsensusAgent extends AbstractAgent {
         }
         reportedDeadlineNanos = nowNanos;
         // A little more than the time between heartbeats, so that a follower usually receives the next heartbeat first.
-        // A leader keeps
-        // its pace while it skips rounds, because it watches its state machine and publishes its followers' progress.
+        // A leader keeps its pace while it skips rounds, because it watches its state machine and its followers.
         long gapNanos = leads ? core.heartbeatIntervalNanos() : core.maxHeartbeatGapNanos();
         nextUpkeepNanos = upkeep.earlierAppendDeadline(nowNanos + gapNanos + gapNanos / 4);
         coreTimerNanos = core.nextDeadlineNanos();

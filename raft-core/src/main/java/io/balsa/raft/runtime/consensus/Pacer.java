@@ -165,8 +165,7 @@ public final class Pacer implements Duty, ProposalFilter {
     private long space() {
         long commitNanos =
                 Math.min(times.commitNanos(), config.electionTimeout().toNanos());
-        // No event reports that a host's disk has caught up, so the commands wait for the next sync, reply or
-        // heartbeat.
+        // No event reports that a host's disk has caught up, so commands wait for the next sync, reply or heartbeat.
         return paused || core.awaitsOversizedWrites() || unsynced.isCrowdedOut()
                 ? 0
                 : pace.window(commitNanos, nowNanos) - (core.lastIndex() - pace.appliedIndex());
