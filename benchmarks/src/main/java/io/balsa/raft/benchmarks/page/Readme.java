@@ -12,6 +12,9 @@ final class Readme {
     /** The page's directory, from the README's. */
     static final String DOCS = "docs/reference";
 
+    /** SOFAJRaft is not measured with more groups. */
+    private static final int MAX_COMPARED_GROUPS = 100;
+
     private Readme() {}
 
     static String of(Results results) {
@@ -62,14 +65,18 @@ final class Readme {
 
     private static Optional<String> groups(Run run) {
         Run allBusy = run.only(row -> !row.hasIdleGroups());
-        return allBusy.only(row -> allBusy.fastestPeer(row).isPresent())
+        Optional<Run.Row> most = allBusy.heaviest("groups", "groups");
+        return allBusy.only(row -> row.value("groups") <= MAX_COMPARED_GROUPS)
                 .heaviest("groups", "groups")
-                .or(() -> allBusy.heaviest("groups", "groups"))
+                .or(() -> most)
                 .map(own -> "**" + Table.rate(own) + " commits a second** with " + own.loadInWords()
                         + " in all, in plaintext with default settings."
                         + allBusy.fastestPeer(own)
                                 .map(peer -> " " + peer.library() + ", whose logs grow, commits " + Table.rate(peer)
                                         + Table.overlap(own, peer) + ".")
+                                .orElse("")
+                        + most.filter(row -> !row.equals(own))
+                                .map(row -> " With " + row.loadInWords() + ", Balsa commits " + Table.rate(row) + ".")
                                 .orElse(""));
     }
 

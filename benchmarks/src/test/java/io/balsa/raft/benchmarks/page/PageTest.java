@@ -418,6 +418,7 @@ final class PageTest {
                         "Apache Ratis, commits 90,000 (the rounds overlap).",
                         "**200,000 commits a second** with 100 groups",
                         "SOFAJRaft, whose logs grow, commits 10,000.",
+                        "With 1,000 groups, 1,024 outstanding, Balsa commits 40,000.",
                         "(docs/reference/performance.svg)",
                         "\nbelow\n")
                 .doesNotContain("stale", "zones", "failover");
