@@ -34,7 +34,7 @@ public final class Hosts {
 
     static final int PAGE_ROWS = 1000;
     static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(6);
-    private static final int SCAN_PAGE_ROWS = 250;
+    private static final int SCAN_PAGE_ROWS = 100;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private final SortedMap<Long, HostClient> clients = new TreeMap<>();
