@@ -274,7 +274,7 @@ final class AgentPool {
     boolean sampleBacklog(long nowNanos, int agents) {
         boolean late = ready.waitsSinceBefore(lastSampleNanos);
         lastSampleNanos = nowNanos;
-        return late && ready.stream().count() > agents;
+        return late && ready.stream().limit(agents + 1L).count() > agents;
     }
 
     /** Reports slow agents to their owners, and returns for how long all workers have been stuck. For one sampling thread. */
