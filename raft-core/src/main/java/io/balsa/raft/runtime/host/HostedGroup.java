@@ -287,6 +287,11 @@ final class HostedGroup implements Hosting {
     }
 
     @Override
+    public boolean hasBacklog() {
+        return host.workers().hasBacklog();
+    }
+
+    @Override
     public boolean isCrowded() {
         return host.workers().isCrowded();
     }

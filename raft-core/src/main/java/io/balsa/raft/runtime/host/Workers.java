@@ -38,8 +38,7 @@ final class Workers {
     private final int crowdedThreshold;
     private volatile Optional<String> stall = Optional.empty();
     private volatile boolean diskStalled;
-    private volatile boolean overloaded;
-    private int overloadSamples;
+    private volatile int overloadSamples; // the number of further samples that will report an overload
 
     Workers(HostParts parts, Seams seams, Runnable flush) {
         Clock clock = seams.clock();
@@ -111,7 +110,6 @@ final class Workers {
         overloadSamples = consensus.sampleBacklog(nowNanos, crowdedThreshold)
                 ? OVERLOAD_SAMPLES
                 : Math.max(0, overloadSamples - 1);
-        overloaded = overloadSamples > 0;
         Stream.concat(Stream.of(load, largeSnapshot), dedicated.stream()).forEach(pool -> pool.sampleStall(nowNanos));
         spares.forEach(spare -> spare.sample(nowNanos, onFailure));
         if (largeRestore.sampleStall(nowNanos) > 0) {
@@ -136,7 +134,11 @@ final class Workers {
     }
 
     boolean isOverloaded() {
-        return overloaded;
+        return overloadSamples > 0;
+    }
+
+    boolean hasBacklog() {
+        return overloadSamples > OVERLOAD_SAMPLES * 2 / 3;
     }
 
     boolean isDiskStalled() {
