@@ -14,9 +14,6 @@ import java.util.Collection;
  *       a full link or a slow disk, and heartbeats overtake them;
  *   <li>{@link RaftCore#maxHeartbeatGapNanos} after the last round, because only the replies to heartbeats report readiness.
  * </ul>
- *
- * <p>While the host has a {@linkplain Input.Backlog backlog}, its beats keep the followers from campaigning, so the first two times do not
- * bind. A round that is due may then wait until the third time, unless the group is idle or its entries have stalled.
  */
 final class BusyRounds {
 
@@ -66,19 +63,6 @@ final class BusyRounds {
         long untilSilent = heardNanos - nowNanos + maxSilenceNanos();
         long untilStale = roundNanos - nowNanos + core.maxHeartbeatGapNanos();
         return nowNanos + Math.min(untilIdle, Math.min(untilSilent, untilStale));
-    }
-
-    /** Until when a round that is due may wait. Each wait is at most one heartbeat interval, because the backlog may end. */
-    long dueRoundMayWaitNanos(long roundNanos) {
-        long nowNanos = core.nowNanos();
-        boolean idle = lastIndex == 0 || nowNanos - lastAppendNanos >= core.maxHeartbeatGapNanos();
-        // Only the reply to a heartbeat makes the leader look for lost entries.
-        boolean stalled =
-                timedIndex != 0 && nowNanos - timedNanos >= core.settings().electionTimeoutNanos();
-        if (!core.hasBacklog() || idle || stalled) {
-            return nowNanos;
-        }
-        return nowNanos + Math.min(core.heartbeatIntervalNanos(), roundNanos - nowNanos + core.maxHeartbeatGapNanos());
     }
 
     private long maxSilenceNanos() {

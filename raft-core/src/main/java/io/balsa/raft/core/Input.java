@@ -322,12 +322,6 @@ public sealed interface Input {
     record Crowded(boolean crowded) implements FromHost {}
 
     /**
-     * The host has a <em>backlog</em> while its replicas wait long for a thread. It tells its peers so, and their replicas then get
-     * {@link HostContact} in place of its heartbeats. They still get that for more than a heartbeat interval after the backlog has ended.
-     */
-    record Backlog(boolean backlog) implements FromHost {}
-
-    /**
      * Allows or forbids a leader to skip heartbeats while its followers acknowledge new entries. Each leadership starts with skipping
      * forbidden.
      */

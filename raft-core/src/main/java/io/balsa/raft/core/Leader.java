@@ -125,17 +125,6 @@ final class Leader extends Role {
             core.becomeFollower(null);
         } else if (core.nowNanos() - heartbeatDeadlineNanos >= 0) {
             commitStall.onHeartbeat();
-            onRoundDue();
-        }
-    }
-
-    private void onRoundDue() {
-        long nanos =
-                busyRounds == null ? core.nowNanos() : heartbeatSlotBefore(busyRounds.dueRoundMayWaitNanos(roundNanos));
-        // In a backlog, the replies to the latest round can take longer than a heartbeat interval.
-        if (nanos - core.nowNanos() > 0 && !reads.awaitsConfirmation() && !needsEveryRound(round - 1)) {
-            heartbeatDeadlineNanos = nanos;
-        } else {
             heartbeat();
         }
     }
@@ -229,13 +218,13 @@ final class Leader extends Role {
 
     private void postponeRound(BusyRounds busy) {
         long nanos = heartbeatSlotBefore(busy.nextRoundNanos(roundNanos));
-        if (nanos - heartbeatDeadlineNanos > 0 && !needsEveryRound(round)) {
+        if (nanos - heartbeatDeadlineNanos > 0 && !needsEveryRound()) {
             heartbeatDeadlineNanos = nanos;
         }
     }
 
-    /** Whether anything waits for a round or for its replies, or a follower has not confirmed the given round. */
-    private boolean needsEveryRound(long confirmedRound) {
+    /** Whether anything waits for a round or for its replies. */
+    private boolean needsEveryRound() {
         boolean needs = core.settings().options().leaseNanos() > 0
                 || repairRound == round
                 || core.disk().isFull()
@@ -246,7 +235,7 @@ final class Leader extends Role {
             needs = needs
                     || follower.isLeaving()
                     || follower.hasLostStore()
-                    || follower.confirmedRound() < confirmedRound
+                    || follower.confirmedRound() < round
                     || stores.awaitsPromotion(follower.id())
                     || transfer.ranking().reported(follower) != Readiness.READY;
         }

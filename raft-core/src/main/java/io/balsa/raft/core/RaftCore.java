@@ -55,7 +55,6 @@ public final class RaftCore implements Input.Handler, ServerFacts {
     private Role role;
     private boolean quiescent;
     private boolean crowded;
-    private boolean backlog;
     private boolean newStore;
     private boolean contradicted;
     private long nowNanos;
@@ -443,11 +442,6 @@ public final class RaftCore implements Input.Handler, ServerFacts {
         return crowded;
     }
 
-    /** See {@link Input.Backlog}. */
-    public boolean hasBacklog() {
-        return backlog;
-    }
-
     /** The heartbeat interval. It is longer on a crowded host, but stays below half an election timeout. */
     public long heartbeatIntervalNanos() {
         return Math.max(settings.heartbeatIntervalNanos(), crowded ? settings.electionTimeoutNanos() * 2 / 5 : 0);
@@ -508,8 +502,6 @@ public final class RaftCore implements Input.Handler, ServerFacts {
             role.onHostContact(contact.peer(), contact.nanos());
         } else if (input instanceof Input.Crowded host) {
             crowded = host.crowded();
-        } else if (input instanceof Input.Backlog host) {
-            backlog = host.backlog();
         } else if (input instanceof Input.SkippedRoundsAllowed skipping && role instanceof Leader leader) {
             leader.allowSkippedRounds(skipping.allowed());
         } else if (input instanceof Input.SpaceNeeded) {

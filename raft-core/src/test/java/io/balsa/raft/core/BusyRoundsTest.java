@@ -27,7 +27,6 @@ class BusyRoundsTest {
     private Readiness readiness = Readiness.READY;
     private boolean reportsLoss;
     private boolean losesHeartbeats;
-    private boolean beats;
 
     /** Returns just after a round. */
     private void start() {
@@ -42,10 +41,6 @@ class BusyRoundsTest {
     private List<Integer> rounds(int ticks, int busyTicks, List<NodeId> acknowledging) {
         List<Integer> rounds = new ArrayList<>();
         for (int tick = 1; tick <= ticks; tick++) {
-            if (beats) {
-                BOTH.forEach(peer ->
-                        leader.handle(new Input.HostContact(peer, leader.core().nowNanos())));
-            }
             leader.advanceTime(TICK);
             if (replyToHeartbeats()) {
                 rounds.add(tick);
@@ -113,56 +108,6 @@ class BusyRoundsTest {
         assertThat(rounds(10, 10, BOTH)).isEmpty();
 
         assertThat(rounds(20, 20, List.of(TWO))).containsExactly(12, 20);
-    }
-
-    /** One command, in the first tick, is all that the followers hear. */
-    private List<Integer> roundsInBacklog(int ticks, List<NodeId> acknowledging) {
-        leader.handle(new Input.Backlog(true));
-        beats = true;
-        return rounds(ticks, 1, acknowledging);
-    }
-
-    @Test
-    void aBacklogSkipsRoundsUntilTheGroupIsIdle() {
-        start();
-
-        assertThat(roundsInBacklog(56, BOTH)).containsExactly(40, 48, 56);
-    }
-
-    @Test
-    void roundsReturnWithinOneIntervalAfterABacklog() {
-        start();
-        assertThat(roundsInBacklog(18, BOTH)).isEmpty();
-
-        leader.handle(new Input.Backlog(false));
-
-        assertThat(rounds(16, 0, BOTH)).containsExactly(7, 15);
-    }
-
-    @Test
-    void aBacklogHidesALostEntryForOnlyAnElectionTimeout() {
-        start();
-
-        assertThat(roundsInBacklog(40, List.of(TWO))).containsExactly(24, 32, 40);
-    }
-
-    @Test
-    void aBacklogDoesNotDelayTheRetryOfAReadsRound() {
-        start();
-        assertThat(roundsInBacklog(4, BOTH)).isEmpty();
-        losesHeartbeats = true;
-
-        leader.handle(new Input.ReadRequested(1));
-
-        assertThat(rounds(8, 0, BOTH)).containsExactly(1, 8);
-    }
-
-    @Test
-    void aBacklogKeepsEveryRoundOfALease() {
-        setup.leases(ELECTION_TIMEOUT / 2);
-        start();
-
-        assertThat(roundsInBacklog(24, BOTH)).containsExactly(8, 16, 24);
     }
 
     @Test

@@ -133,9 +133,6 @@ public interface Hosting {
     /** Whether replicas have recently waited long for a consensus thread, on this host or a live peer. */
     boolean isOverloaded();
 
-    /** Whether this host is overloaded itself, and its beats will say so for at least two more election timeouts. */
-    boolean hasBacklog();
-
     /** Whether so many replicas are awake that their heartbeats would take much of a core. */
     boolean isCrowded();
 

@@ -287,11 +287,6 @@ final class HostedGroup implements Hosting {
     }
 
     @Override
-    public boolean hasBacklog() {
-        return host.workers().hasBacklog();
-    }
-
-    @Override
     public boolean isCrowded() {
         return host.workers().isCrowded();
     }

@@ -38,7 +38,8 @@ final class Workers {
     private final int crowdedThreshold;
     private volatile Optional<String> stall = Optional.empty();
     private volatile boolean diskStalled;
-    private volatile int overloadSamples; // the number of further samples that will report an overload
+    private volatile boolean overloaded;
+    private int overloadSamples;
 
     Workers(HostParts parts, Seams seams, Runnable flush) {
         Clock clock = seams.clock();
@@ -110,6 +111,7 @@ final class Workers {
         overloadSamples = consensus.sampleBacklog(nowNanos, crowdedThreshold)
                 ? OVERLOAD_SAMPLES
                 : Math.max(0, overloadSamples - 1);
+        overloaded = overloadSamples > 0;
         Stream.concat(Stream.of(load, largeSnapshot), dedicated.stream()).forEach(pool -> pool.sampleStall(nowNanos));
         spares.forEach(spare -> spare.sample(nowNanos, onFailure));
         if (largeRestore.sampleStall(nowNanos) > 0) {
@@ -134,11 +136,7 @@ final class Workers {
     }
 
     boolean isOverloaded() {
-        return overloadSamples > 0;
-    }
-
-    boolean hasBacklog() {
-        return overloadSamples > OVERLOAD_SAMPLES * 2 / 3;
+        return overloaded;
     }
 
     boolean isDiskStalled() {

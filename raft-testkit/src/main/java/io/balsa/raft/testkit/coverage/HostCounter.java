@@ -41,8 +41,6 @@ public enum HostCounter implements Floor {
     SKIPPED_ROUNDS("heartbeat rounds skipped", 5_000),
     /** Leaders skipped heartbeats under a steady load, until the load stopped, the links filled, a disk slowed or faults began. */
     SKIPPING_INTERRUPTED("steady loads interrupted", 150),
-    /** A leader skipped heartbeats while its host had a backlog. */
-    SKIPPING_IN_BACKLOG("skipping in a backlog", 150),
     /** A host's consensus workers fell behind, and all groups kept their leaders. */
     BACKLOGS("backlogs that kept the leaders", 300),
     /** A replica failed on a live host. */

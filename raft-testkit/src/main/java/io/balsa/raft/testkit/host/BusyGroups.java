@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * Gives all groups of new hosts a steady load, under which the leaders on crowded hosts skip heartbeats. Then the entries or their
- * acknowledgements stop at a random moment, or a backlog comes and goes. The heartbeats must return before any leader is deposed (G7).
+ * acknowledgements stop at a random moment. The heartbeats must return before any leader is deposed (G7).
  */
 final class BusyGroups {
 
@@ -20,7 +20,6 @@ final class BusyGroups {
         LOAD_STOPS,
         LINKS_FILL,
         DISK_SLOWS,
-        BACKLOG,
         FAULTS
     }
 
@@ -33,7 +32,7 @@ final class BusyGroups {
 
     private final HostCluster cluster;
     private final Draws draws;
-    private long pauseNanos;
+    private final long pauseNanos;
     private boolean loaded = true;
 
     BusyGroups(HostCluster cluster) {
@@ -55,9 +54,6 @@ final class BusyGroups {
             cluster.settle();
             if (cluster.coverage.of(HostCounter.SKIPPED_ROUNDS) > 0) {
                 coverage.count(HostCounter.SKIPPING_INTERRUPTED);
-            }
-            if (cluster.coverage.of(HostCounter.SKIPPING_IN_BACKLOG) > 0) {
-                coverage.count(HostCounter.SKIPPING_IN_BACKLOG);
             }
         } finally {
             cluster.world.end();
@@ -82,7 +78,6 @@ final class BusyGroups {
             case DISK_SLOWS ->
                 keepingLeaders(() -> cluster.pick(cluster.hosts)
                         .slowLog(draws.logUniform(ELECTION_TIMEOUT / 5, 2 * ELECTION_TIMEOUT)));
-            case BACKLOG -> keepingLeaders(this::delayConsensus);
             case FAULTS -> new BusyEpisodes(cluster).injectFaultsOnThinLinks();
         }
     }
@@ -97,18 +92,6 @@ final class BusyGroups {
                     throw new Violation("G7", replica + " learns late that entry " + lastIndex + " is committed");
                 }
             }
-        }
-    }
-
-    /** The commands become too rare to replace heartbeats, so only the hosts' beats keep the followers from campaigning. */
-    private void delayConsensus() {
-        pauseNanos = draws.between(ELECTION_TIMEOUT, 2 * ELECTION_TIMEOUT);
-        List<SimulatedHost> victims =
-                cluster.hosts.stream().filter(host -> draws.chance(0.7)).toList();
-        for (int turns = 4 + draws.nextInt(24); turns > 0; turns--) {
-            long nanos = draws.between(ELECTION_TIMEOUT / 8, ELECTION_TIMEOUT / 4);
-            victims.forEach(host -> host.delayConsensus(nanos));
-            cluster.advance(nanos + ELECTION_TIMEOUT / 100);
         }
     }
 

@@ -287,9 +287,6 @@ final class SimulatedReplica implements Probe {
                 && core.nextDeadlineNanos() - nowNanos > 0) {
             roundNanos = nowNanos;
             cluster.coverage.count(HostCounter.SKIPPED_ROUNDS);
-            if (core.hasBacklog()) {
-                cluster.coverage.count(HostCounter.SKIPPING_IN_BACKLOG);
-            }
         }
     }
 

@@ -39,9 +39,6 @@ final class OverloadGrace {
      * Credits the peers with their hosts' beats during an overload. Call this before the core steps {@code TimePassed}.
      */
     void beforeTime(long nowNanos) {
-        if (core.maySkipRounds() && host.hasBacklog() != core.hasBacklog()) {
-            step.accept(new Input.Backlog(!core.hasBacklog()));
-        }
         if (!host.isOverloaded() || core.isQuiescent() || core.leader().isEmpty()) {
             silentSinceNanos.clear();
         } else if (core.role() != RaftRole.LEADER) {
