@@ -21,11 +21,20 @@ class EncryptedStoreIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
-    /** There is no rollback, because the fifth release writes such a snapshot but refuses to restore it. */
     @Test
-    @DisplayName("continues with the latest release's data, and then with its own")
+    @DisplayName("continues with the latest release's data, and can be rolled back")
     void continuesWithTheLatestReleasesData() throws IOException {
         run(Build.latestRelease(), 1);
+        run(CURRENT, 2);
+        run(Build.latestRelease(), 3);
+    }
+
+    /** There is no rollback, because the fifth release writes such a snapshot but refuses to restore it. */
+    @Test
+    @Tag("soak")
+    @DisplayName("continues with the fifth release's data, and then with its own")
+    void continuesWithTheFifthReleasesData() throws IOException {
+        run(Build.fifthRelease(), 1);
         run(CURRENT, 2);
         run(CURRENT, 3);
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Servers 1 and 2 run this build, and server 3 a release. No two serving nodes may differ, and an upgrade brings a stopped node back. */
 @Tag("compatibility")
-@DisplayName("Beside a release that stops at a failed command")
+@DisplayName("Beside a release")
 class FailedCommandsIT {
 
     private static final String BAD_JSON = "SELECT json('{')";
@@ -42,14 +42,35 @@ class FailedCommandsIT {
     }
 
     @Test
-    @DisplayName("a bad value fails only its command at library level 5, and levelChanged runs once")
-    void atLevel5() throws IOException {
+    @DisplayName("a bad value fails only its command and stops no node of the latest release, and levelChanged runs once")
+    void besideTheLatestRelease() throws IOException {
         bootstrap(CURRENT, Build.latestRelease(), Build.FIFTH_LEVEL);
+
+        catchErrors(/* keepsDuplicates= */ false);
+        refuseTheMigration();
+        for (Program server : servers.values()) {
+            server.run("propose", noting("undone") + BAD_JSON, "INVALID");
+        }
+        write("later");
+        expectNotes();
+
+        migrateOnce();
+    }
+
+    @Test
+    @Tag("soak")
+    @DisplayName("a bad value fails only its command beside the fifth release, and levelChanged runs once")
+    void besideTheFifthRelease() throws IOException {
+        bootstrap(CURRENT, Build.fifthRelease(), Build.FIFTH_LEVEL);
 
         catchErrors(/* keepsDuplicates= */ false);
         refuseTheMigration();
         fail(BAD_JSON);
 
+        migrateOnce();
+    }
+
+    private void migrateOnce() throws IOException {
         flaw = Flaw.NONE;
         restartAll();
         lead();
