@@ -491,7 +491,8 @@ public final class ApplyAgent extends AbstractAgent {
 
     /** Adds queued runs to any loaded ones, commits them together, then completes their futures. */
     private int applyTransaction(long commitIndex) {
-        long lastIndex = home.applicableIndex(commitIndex);
+        boolean isProbe = pace.probesCommits() && uncommitted.isEmpty();
+        long lastIndex = home.applicableIndex(isProbe ? Math.min(commitIndex, position.index() + 1) : commitIndex);
         long maxEntries = position.entries() + TRANSACTION_ENTRIES;
         long maxBytes = position.bytes() + TRANSACTION_BYTES;
         boolean more = true;
@@ -573,12 +574,14 @@ public final class ApplyAgent extends AbstractAgent {
         // A turn cannot end during a call, so a call on a shared thread is also limited in time.
         long maxEntries = pace.sharesThread() ? Math.min(TRANSACTION_ENTRIES, pace.affordable(0)) : TRANSACTION_ENTRIES;
         NextCall call = new NextCall(first, home.applicableIndex(limit), maxEntries, TRANSACTION_BYTES);
-        for (EntryRun run : loaded) {
-            if (!call.offer(run, run.lastIndex())) {
-                return call.slices();
-            }
+        boolean continues = true;
+        for (int i = 0; continues && i < loaded.size(); i++) {
+            continues = call.offer(loaded.get(i), loaded.get(i).lastIndex());
         }
-        committed.offerTo(call);
+        if (continues) {
+            committed.offerTo(call);
+        }
+        pace.setCallFull(call.isFull(TRANSACTION_ENTRIES));
         return call.slices();
     }
 

@@ -14,8 +14,11 @@ final class ApplyCost {
     private static final double STEADY_COMMANDS = 256;
     private static final double STEADY_WINDOWS = 16;
 
-    /** The means of the fixed costs cover about this many calls. */
+    /** The mean of the fixed cost covers about this many calls. */
     private static final float FIXED_CALLS = 4;
+
+    /** A cost that grows more slowly than its call looks partly fixed at every size, so at most this many targets count as fixed. */
+    private static final int MAX_CALL_TARGETS = 8;
 
     private final long targetNanos;
     private final boolean batches;
@@ -28,9 +31,9 @@ final class ApplyCost {
     private int lastCommands; // 0 if there is no recent sample
     private long lastNanos;
 
+    private boolean isCallFull;
     private int probeCommands;
     private float callNanos;
-    private float commitNanos;
     private float commandNanos;
     private float marginalNanos;
 
@@ -40,9 +43,9 @@ final class ApplyCost {
         this.batches = batches;
     }
 
-    /** Adds the time that a database took to commit, whatever the transaction held. */
-    void addCommit(long nanos) {
-        commitNanos += (nanos - commitNanos) / FIXED_CALLS;
+    /** Notes whether the current call has reached its size limit. A wider window would keep such calls equal, and so prove nothing. */
+    void setCallFull(boolean full) {
+        isCallFull = full;
     }
 
     /**
@@ -83,11 +86,12 @@ final class ApplyCost {
     private void addCall(int commands, long nanos) {
         boolean differs =
                 lastCommands > 0 && 2 * Math.max(commands, lastCommands) >= 3 * Math.min(commands, lastCommands);
-        probeCommands = !differs && 2 * nanos >= targetNanos ? 3 * commands : 0;
+        probeCommands = !differs && !isCallFull && 2 * nanos >= targetNanos ? 3 * commands : 0;
         if (differs) {
             float slope = (float) (nanos - lastNanos) / (commands - lastCommands);
             float fixedNanos = Math.max(0, Math.min(nanos - slope * commands, (nanos + lastNanos) / 2f));
             callNanos += (fixedNanos - callNanos) / (callNanos == 0 ? 2 : FIXED_CALLS);
+            callNanos = Math.min(callNanos, (float) (MAX_CALL_TARGETS * targetNanos));
         }
     }
 
@@ -96,9 +100,9 @@ final class ApplyCost {
         return Math.max(nanos - callNanos, nanos / 2.0);
     }
 
-    /** The cost of a batch and of its transaction, which does not depend on their size. */
-    long fixedNanos() {
-        return (long) (callNanos + commitNanos);
+    /** The cost of a call of {@code applyAll} that does not depend on its size. */
+    double callNanos() {
+        return callNanos;
     }
 
     /** The window that the next calls need to show their fixed cost; 0 if they need none. */

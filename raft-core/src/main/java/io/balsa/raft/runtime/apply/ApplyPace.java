@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Measures how fast a replica applies commands, and derives how many unapplied entries its log should hold (ADR 122). The apply
  * thread writes, except for {@link #beforeCommit}; any thread reads.
  *
- * <p>Only the time in the state machine's commands and in their callbacks counts as the cost of a command. Any other delay would be as
- * long with a smaller window, which would then only starve the commands. Such a delay therefore widens the window: a database's commit,
- * queries, and the wait for a host's thread.
+ * <p>The cost of a command is its time in the state machine, its callback, and what it adds to a database's commit. Any other delay would
+ * be as long with a smaller window, which would then only starve the commands. Such a delay therefore widens the window: the fixed part
+ * of a commit or a call, queries, and the wait for a host's thread. Each of these has a bound that the window cannot raise (ADR 173).
  */
 public final class ApplyPace {
     /** The unapplied entries should be worth an election timeout divided by this. */
@@ -33,6 +33,12 @@ public final class ApplyPace {
 
     /** A fixed cost up to the target divided by this is no load, because larger batches would absorb it. */
     private static final int CHEAP_CALL_DIVISOR = 10;
+
+    /** A commit of up to the target divided by this may widen the window without a proof that its cost is fixed. */
+    private static final int SHORT_COMMIT_DIVISOR = 2;
+
+    /** A query may work through all commands since the previous query, so at most this many targets count as a delay. */
+    private static final int MAX_DELAY_TARGETS = 20;
 
     // Release stores spare each cycle several fences.
     private static final VarHandle SAMPLED = AtomicFields.of(MethodHandles.lookup(), "sampledNanos", long.class);
@@ -60,6 +66,8 @@ public final class ApplyPace {
 
     // Like the cost, these estimates are published by the next write of appliedIndex.
     private final ApplyCost cost;
+    private final CommitCost commits;
+    private boolean hasOverrun; // since the group was last idle, one transaction took longer than a whole window should
     private float recentCommands; // applied shortly before sampledNanos
     private int idleWindow = FIRST_WINDOW;
     private float delayNanos; // the longest recent time between commands, without commits and waits
@@ -83,6 +91,7 @@ public final class ApplyPace {
         this.sharedTurns = sharedTurns;
         targetNanos = electionTimeoutNanos / TARGET_DIVISOR;
         cost = new ApplyCost(targetNanos, batches);
+        commits = new CommitCost(targetNanos / SHORT_COMMIT_DIVISOR);
         long nowNanos = clock.nanoTime();
         sampledNanos = nowNanos;
         backlogSinceNanos = nowNanos;
@@ -109,12 +118,41 @@ public final class ApplyPace {
     /** How many commands the group can apply within the target, its delays and this much more time. */
     long affordable(long extraNanos) {
         int least = Math.max(sharesThread() ? 1 : MIN_WINDOW, cost.probeCommands());
-        return Math.max(least, (long) (windowNanos(extraNanos) / cost.commandNanos()));
+        long commands = (long) (windowNanos(extraNanos, fixedNanos()) / cost.commandNanos());
+        return Math.max(least, Math.min(commands, affordableWithCommits(extraNanos)));
     }
 
-    private double windowNanos(long extraNanos) {
-        return (targetNanos + extraNanos + delayNanos + waitNanos) * share()
-                + 2.0 * WORK_PER_FIXED_COST * cost.fixedNanos();
+    /** Small transactions on an erratic disk make each command look dear, so the first window stands until a transaction overruns. */
+    private long affordableWithCommits(long extraNanos) {
+        double commands = maxWindowNanos(extraNanos) / (cost.commandNanos() + commits.commandNanos());
+        return Math.max(hasOverrun ? 0 : FIRST_WINDOW, (long) commands);
+    }
+
+    private double windowNanos() {
+        return windowNanos(0, fixedNanos());
+    }
+
+    private double maxWindowNanos(long extraNanos) {
+        return windowNanos(extraNanos, cost.callNanos() + commits.maxFixedNanos());
+    }
+
+    private double windowNanos(long extraNanos, double fixedNanos) {
+        return (targetNanos + extraNanos + delayNanos + waitNanos) * share() + 2 * WORK_PER_FIXED_COST * fixedNanos;
+    }
+
+    /** The cost of a call and of its transaction that does not depend on their size. */
+    private double fixedNanos() {
+        return cost.callNanos() + commits.fixedNanos();
+    }
+
+    /** Whether the next transaction should hold only one command, which shows the fixed cost of a commit. */
+    boolean probesCommits() {
+        return commits.isProbing();
+    }
+
+    /** Notes whether the coming call of {@code applyAll} has reached its size limit. */
+    void setCallFull(boolean full) {
+        cost.setCallFull(full);
     }
 
     /** The share of the time that a busy group gets its thread. However long the wait, the window thus holds one turn. */
@@ -126,17 +164,17 @@ public final class ApplyPace {
     /** How long a cycle may apply commands. A read may wait for several turns, so each wait should be shorter than the target. */
     long turnNanos() {
         long nanos = sharedTurns == null ? TurnLength.FULL_NANOS : sharedTurns.nanos(targetNanos / 2.0 / waitNanos);
-        return Math.max(nanos, WORK_PER_FIXED_COST * cost.fixedNanos());
+        return Math.max(nanos, (long) (WORK_PER_FIXED_COST * fixedNanos()));
     }
 
     private double recentCommands(long nowNanos) {
-        double memoryNanos = targetNanos + delayNanos + waitNanos + cost.fixedNanos();
+        double memoryNanos = targetNanos + delayNanos + waitNanos + cost.callNanos() + commits.meanNanos();
         return recentCommands * memoryNanos / (memoryNanos + Math.max(0, nowNanos - sampledNanos));
     }
 
     /** About how long this many commands take; 0 while that is unknown. */
     public long nanosFor(long commands) {
-        return (long) (commands * cost.marginalNanos() / share());
+        return (long) (commands * (cost.marginalNanos() + commits.marginalNanos()) / share());
     }
 
     /** How long committed entries have waited without any of them being applied. */
@@ -158,7 +196,7 @@ public final class ApplyPace {
     }
 
     private long currentWorkNanos(long backlogNanos, long nowNanos) {
-        long absorbedNanos = Math.min(cost.fixedNanos(), targetNanos / CHEAP_CALL_DIVISOR);
+        long absorbedNanos = Math.min((long) fixedNanos(), targetNanos / CHEAP_CALL_DIVISOR);
         return working ? Math.max(0, Math.min(backlogNanos, nowNanos - workingSinceNanos) - absorbedNanos) : 0;
     }
 
@@ -278,10 +316,11 @@ public final class ApplyPace {
     private void sample(int commands, long nanos, long nowNanos) {
         long otherNanos = nanos - waitedNanos - (nowNanos - commandsSinceNanos) - (long) (callbackNanos * lastCommands);
         onDelay(Math.max(0, otherNanos), nowNanos);
-        cost.addCommit(nowNanos - commandsUntilNanos);
+        commits.add(commands, nowNanos - commandsUntilNanos);
         long commandNanos = commandsUntilNanos - commandsSinceNanos + (long) (callbackNanos * commands);
         long idleNanos = nowNanos - nanos - sampledNanos - (long) (callbackNanos * lastCommands);
-        cost.add(commands, commandNanos, idleNanos, Math.min((double) targetNanos, windowNanos(0)));
+        cost.add(commands, commandNanos, idleNanos, Math.min((double) targetNanos, windowNanos()));
+        hasOverrun = (hasOverrun && idleNanos < targetNanos) || nowNanos - commandsSinceNanos > maxWindowNanos(0);
         lastCommands = commands;
         recentCommands = (float) (recentCommands(nowNanos) + commands);
         idleWindow = Math.min(IDLE_WINDOW, idleWindow + commands);
@@ -293,9 +332,10 @@ public final class ApplyPace {
      * full only when it recurs, so that one pause cannot open the window wide.
      */
     private void onDelay(long nanos, long nowNanos) {
-        float standingNanos = nowNanos - nanos - delayEndedNanos > 2 * windowNanos(0) ? 0 : delayNanos;
+        float standingNanos = nowNanos - nanos - delayEndedNanos > 2 * windowNanos() ? 0 : delayNanos;
         if (nanos >= standingNanos / 2) {
-            delayNanos = Math.min((float) nanos, 4 * standingNanos + targetNanos);
+            delayNanos =
+                    Math.min((float) Math.min(nanos, MAX_DELAY_TARGETS * targetNanos), 4 * standingNanos + targetNanos);
             delayEndedNanos = nowNanos;
         }
     }

@@ -45,6 +45,12 @@ final class NextCall {
                 (long) slice.run().sizeBytes() * slice.count() / slice.run().count();
     }
 
+    /** Whether the call has reached its maximum of bytes, or this many entries. */
+    boolean isFull(long entries) {
+        return bytesLeft <= 0
+                || slices.get(slices.size() - 1).last() - slices.get(0).first() + 1 >= entries;
+    }
+
     List<RunSlice> slices() {
         return slices;
     }

@@ -3,8 +3,12 @@ package io.balsa.raft.runtime.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.runtime.agent.TurnLength;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntToLongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ApplyPaceTest {
@@ -141,7 +145,7 @@ class ApplyPaceTest {
         cycle(0, 20, 200 * MILLI, 400 * MILLI);
 
         assertThat(before).isEqualTo(32);
-        assertThat(window()).isBetween(65L, 75L);
+        assertThat(window()).isEqualTo(2 * before);
     }
 
     @Test
@@ -168,6 +172,97 @@ class ApplyPaceTest {
 
         assertThat(pace.turnNanos()).isEqualTo(5 * MILLI);
         assertThat(window()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {300, 2000, 50_000})
+    void aCommitThatGrowsWithItsTransactionKeepsTheWindowShort(int commandMicros) {
+        Random jitter = new Random(commandMicros);
+
+        Load load = load(10_000, size -> MILLI + (500L + jitter.nextInt(1000)) * size * commandMicros);
+
+        assertThat(load.widestWindow() * commandMicros * 1000).isLessThan(1500 * MILLI);
+    }
+
+    @Test
+    void aCommitThatWaitsForThePreviousTransactionKeepsTheWindowShort() {
+        AtomicInteger previous = new AtomicInteger();
+
+        Load load = load(10_000, size -> MILLI + previous.getAndSet(size) * MILLI);
+
+        assertThat(load.widestWindow()).isLessThan(2000);
+    }
+
+    @Test
+    void aFixedCostOfThePastDoesNotExcuseGrowingCommits() {
+        load(10_000, size -> 2000 * MILLI);
+
+        Load load = load(10_000, size -> MILLI + size * MILLI);
+
+        assertThat(load.widestWindow()).isLessThan(1500);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "100, 100, 0",
+        "400, 400, 0",
+        "2000, 2000, 0",
+        "40, 400, 30",
+        "20, 800, 50",
+        "200, 600, 50",
+        "5, 2000, 5"
+    })
+    void fixedOrErraticCommitsLeaveMostOfTheTimeToCommands(int shortMillis, int longMillis, int longPercent) {
+        for (int seed = 0; seed < 20; seed++) {
+            Random disk = new Random(seed);
+            pace = pace(false);
+            load(2 * MILLI, size -> MILLI);
+
+            Load load = load(2 * MILLI, size -> (disk.nextInt(100) < longPercent ? longMillis : shortMillis) * MILLI);
+
+            assertThat(load.commandShare()).as("seed %d", seed).isGreaterThan(0.5);
+        }
+    }
+
+    @Test
+    void aQueryThatGrowsWithTheWindowCannotWidenItWithoutEnd() {
+        saturate(30, 0, 10 * MILLI);
+
+        for (int i = 0; i < 15; i++) {
+            cycle(window() * 20 * MILLI, (int) window(), window() * 10 * MILLI, 0);
+        }
+
+        assertThat(window()).isBetween(500L, 525L);
+    }
+
+    @Test
+    void callsAtTheirSizeLimitDoNotHoldTheWindowOpen() {
+        pace = pace(true);
+        pace.setCallFull(true);
+
+        for (int i = 0; i < 5; i++) {
+            apply(4096, 4096 * MILLI);
+        }
+
+        assertThat(window()).isBetween(240L, 260L);
+    }
+
+    /** The widest window in the second half of a load, and the share of the whole time that the commands took. */
+    private record Load(long widestWindow, double commandShare) {}
+
+    /** Runs 200 transactions of a saturated database. Each takes what entered the log before the previous one ended. */
+    private Load load(long commandNanos, IntToLongFunction commitNanos) {
+        long sinceNanos = nowNanos;
+        long sinceIndex = index;
+        long widest = 0;
+        long unapplied = 0;
+        for (int i = 0; i < 200; i++) {
+            int size = pace.probesCommits() ? 1 : (int) Math.min(4096, unapplied > 0 ? unapplied : window());
+            unapplied = Math.max(unapplied, window()) - size;
+            widest = i < 100 ? 0 : Math.max(widest, window());
+            cycle(0, size, size * commandNanos, commitNanos.applyAsLong(size));
+        }
+        return new Load(widest, (double) (index - sinceIndex) * commandNanos / (nowNanos - sinceNanos));
     }
 
     private ApplyPace pace(boolean batches) {

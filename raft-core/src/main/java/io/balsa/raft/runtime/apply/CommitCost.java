@@ -1,0 +1,100 @@
+package io.balsa.raft.runtime.apply;
+
+/**
+ * Splits the time of a database's commits into a fixed part and a part for each command (ADR 173). A commit's time counts as fixed only as
+ * far as a small transaction and a much larger one right after it have both taken that long. The order matters, because a database may
+ * make a commit wait for the writes of the previous transaction. If commits take longer than their fixed part explains, the apply agent
+ * runs a transaction of one command as a <em>probe</em>. Threads use this class as they use {@link ApplyCost}.
+ */
+final class CommitCost {
+
+    /** The means cover about this many commits. */
+    private static final float COMMITS = 4;
+
+    /** The window holds four times the fixed cost, so a smaller ratio would let a cost per command pass as fixed, and grow. */
+    private static final int SIZE_RATIO = 16;
+
+    /** Commits may exceed their fixed part by this factor without a probe. */
+    private static final float TOLERANCE = 1.25f;
+
+    // The commits between two probes. The interval doubles while only the large transactions are slow.
+    private static final int MIN_PROBE_INTERVAL = 2;
+    private static final int MAX_PROBE_INTERVAL = 8;
+
+    private final float shortNanos;
+
+    private float meanNanos;
+    private float meanCommands = 1;
+    private float provenNanos;
+    private int lastCommands;
+    private float lastNanos;
+
+    private boolean probing;
+    private int probeInterval = MIN_PROBE_INTERVAL;
+    private long commitsSinceProbe;
+
+    /** @param shortNanos a commit of up to this length needs no proof */
+    CommitCost(long shortNanos) {
+        this.shortNanos = (float) shortNanos;
+    }
+
+    /** Adds the commit of a transaction with this many commands. */
+    void add(int commands, long nanos) {
+        if (lastCommands == 1 || commands >= SIZE_RATIO * lastCommands) {
+            compare(lastNanos, (float) nanos);
+        }
+        lastCommands = commands;
+        lastNanos = (float) nanos;
+        if (probing && commands == 1) {
+            probing = false;
+            commitsSinceProbe = 0;
+            return;
+        }
+        meanNanos += (nanos - meanNanos) / COMMITS;
+        meanCommands += (commands - meanCommands) / COMMITS;
+        provenNanos = Math.min(provenNanos, 2 * COMMITS * meanNanos);
+        probing = ++commitsSinceProbe >= probeInterval && isUnexplained(meanNanos);
+    }
+
+    /** An erratic disk has many quick commits, so only a long one that the proof cannot explain lowers the proof. */
+    private void compare(float smallNanos, float largeNanos) {
+        float bothNanos = Math.min(smallNanos, largeNanos);
+        boolean grows = isUnexplained(largeNanos) && largeNanos > 2 * smallNanos;
+        provenNanos = Math.max(bothNanos, grows ? provenNanos / 2 : provenNanos);
+        probeInterval = grows ? Math.min(MAX_PROBE_INTERVAL, 2 * probeInterval) : MIN_PROBE_INTERVAL;
+    }
+
+    private boolean isUnexplained(float nanos) {
+        return nanos > Math.max(shortNanos, TOLERANCE * provenNanos);
+    }
+
+    /** Whether the next transaction should hold only one command. */
+    boolean isProbing() {
+        return probing;
+    }
+
+    /** What a whole commit has recently taken. */
+    double meanNanos() {
+        return meanNanos;
+    }
+
+    /** The most that may count as fixed. No window can raise it. */
+    double maxFixedNanos() {
+        return Math.max(shortNanos, provenNanos);
+    }
+
+    /** The part of a commit that may count as fixed. */
+    double fixedNanos() {
+        return Math.min(meanNanos, maxFixedNanos());
+    }
+
+    /** One command's part of a commit, erring on the high side. */
+    double commandNanos() {
+        return Math.max(0, meanNanos - provenNanos) / meanCommands;
+    }
+
+    /** What one more command adds to a commit, erring on the low side. */
+    double marginalNanos() {
+        return Math.max(0, meanNanos - maxFixedNanos()) / meanCommands;
+    }
+}
