@@ -1,27 +1,25 @@
 package io.balsa.raft.micrometer;
 
-import io.balsa.raft.runtime.telemetry.Durations;
+import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
-/** A bounded queue of durations. Any thread may offer, without blocking or allocating; one thread at a time may drain. */
+/** A bounded queue of durations, each with its timer. Any thread may offer, without blocking or allocating; one thread at a time may drain. */
 final class DurationQueue {
 
     static final int CAPACITY = 1 << 14;
 
-    private static final Durations.Kind[] KINDS = Durations.Kind.values();
-    private static final int KIND_BITS = 4;
-    private static final long MAX_NANOS = Long.MAX_VALUE >> KIND_BITS;
-
-    private final AtomicLongArray slots = new AtomicLongArray(CAPACITY); // the nanoseconds and the kind; 0 if vacant
+    private final AtomicReferenceArray<@Nullable Timer> timers = new AtomicReferenceArray<>(CAPACITY); // null if vacant
+    private final long[] durations = new long[CAPACITY]; // published by the write of the timer
     private final AtomicLong tail = new AtomicLong();
     private final AtomicLong head = new AtomicLong();
     private volatile boolean dropped;
 
     /** Adds a duration, or drops it if the queue is full. Returns how many were waiting before it. */
-    @SuppressWarnings("EnumOrdinal") // the number never leaves this queue
-    long offer(Durations.Kind kind, long nanos) {
+    long offer(Timer timer, long nanos) {
         long position;
         long waiting;
         do {
@@ -32,23 +30,25 @@ final class DurationQueue {
                 return waiting;
             }
         } while (!tail.compareAndSet(position, position + 1));
-        long bounded = Math.min(Math.max(0, nanos), MAX_NANOS);
-        slots.setRelease(slotOf(position), (bounded << KIND_BITS) | (kind.ordinal() + 1L));
+        durations[slotOf(position)] = Math.max(0, nanos);
+        timers.setRelease(slotOf(position), timer);
         return waiting;
     }
 
     /** Removes the durations that were offered before this call. */
-    void drainTo(Durations.Listener receiver) {
+    void drainTo(ObjLongConsumer<Timer> receiver) {
         long end = tail.get();
         for (long position = head.get(); position < end; position++) {
-            long value = slots.getAcquire(slotOf(position));
-            while (value == 0) { // its producer has claimed the slot, and fills it next
+            int slot = slotOf(position);
+            Timer timer = timers.getAcquire(slot);
+            while (timer == null) { // its producer has claimed the slot, and fills it next
                 LockSupport.parkNanos(1_000);
-                value = slots.getAcquire(slotOf(position));
+                timer = timers.getAcquire(slot);
             }
-            slots.setPlain(slotOf(position), 0);
+            long nanos = durations[slot];
+            timers.setPlain(slot, null);
             head.setRelease(position + 1);
-            receiver.onDuration(KINDS[(int) (value & ((1 << KIND_BITS) - 1)) - 1], value >> KIND_BITS);
+            receiver.accept(timer, nanos);
         }
     }
 

@@ -8,7 +8,6 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
-import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -16,14 +15,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.DoubleStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latency histograms of a node or a host in one registry. The agents only queue their durations, and a daemon thread records
+ * The latency histograms of a node or a host in one registry. The agents only queue their durations, and a {@link DurationRecorder} records
  * them, because a registry may block or throw (ADR 168). Thread-safe.
  */
 final class DurationTimers implements Durations.Listener {
@@ -50,24 +48,10 @@ final class DurationTimers implements Durations.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(DurationTimers.class);
 
-    /** While durations keep arriving, the recorder sleeps this long between batches, and no agent has to wake it. */
-    private static final long BATCH_NANOS = 20_000_000;
-
-    /** How often an idle recorder checks whether its node has been garbage-collected. */
-    private static final long IDLE_NANOS = 10_000_000_000L;
-
-    /** So many queued durations end the recorder's pause. */
-    private static final int WAKING_SIZE = DurationQueue.CAPACITY / 4;
-
     private final Origin origin;
     private final MeterRegistry registry;
-    private final DurationQueue queue = new DurationQueue();
-    private final Thread recorder = newRecorder(new WeakReference<>(this));
     private volatile Map<Durations.Kind, Timer> timers = Map.of();
-    private volatile boolean idle;
-    private volatile boolean closed;
-    private boolean warnedOfFailure; // guarded by queue
-    private boolean warnedOfDrops; // guarded by queue
+    private volatile @Nullable DurationRecorder recorder; // null unless there are timers to record into
 
     DurationTimers(Origin origin, MeterRegistry registry) {
         this.origin = origin;
@@ -86,7 +70,7 @@ final class DurationTimers implements Durations.Listener {
                 }
                 timers = own;
                 if (!own.isEmpty()) {
-                    recorder.start();
+                    recorder = DurationRecorder.acquire(registry);
                     durations.add(this);
                 }
             }
@@ -148,72 +132,29 @@ final class DurationTimers implements Durations.Listener {
 
     @Override
     public void onDuration(Durations.Kind kind, long nanos) {
-        long waiting = queue.offer(kind, nanos);
-        if (idle || waiting == WAKING_SIZE) {
-            idle = false;
-            LockSupport.unpark(recorder);
+        Timer timer = timers.get(kind);
+        DurationRecorder current = recorder;
+        if (timer != null && current != null) {
+            current.offer(timer, nanos);
         }
-    }
-
-    /** The thread holds the timers weakly, so that a binder that is never closed keeps neither it nor the node alive. */
-    private static Thread newRecorder(WeakReference<DurationTimers> owner) {
-        Runnable loop = () -> {
-            for (long nanos = recordBatch(owner); nanos > 0; nanos = recordBatch(owner)) {
-                Thread.interrupted(); // a registry may have set the flag, which would end every pause at once
-                LockSupport.parkNanos(nanos);
-            }
-        };
-        Thread thread = new Thread(null, loop, "raft-metrics", 0, /* inheritThreadLocals= */ false);
-        thread.setDaemon(true);
-        return thread;
-    }
-
-    /** Returns how long to pause, or 0 to end the thread. */
-    private static long recordBatch(WeakReference<DurationTimers> owner) {
-        DurationTimers self = owner.get();
-        if (self == null || self.closed) {
-            return 0;
-        }
-        self.idle = true; // before the check, so that a duration that arrives after it wakes the thread
-        if (self.queue.size() == 0) {
-            return IDLE_NANOS;
-        }
-        self.idle = false;
-        self.flush();
-        // The durations that arrived meanwhile may have passed the mark that wakes this thread.
-        return self.queue.size() >= WAKING_SIZE ? 1 : BATCH_NANOS;
     }
 
     /** Records the queued durations on this thread. */
     void flush() {
-        synchronized (queue) {
-            queue.drainTo(this::record);
-            if (queue.hasDropped() && !warnedOfDrops) {
-                warnedOfDrops = true;
-                LOG.warn("The latency histograms lack some samples, because the registry recorded them too slowly");
-            }
-        }
-    }
-
-    private void record(Durations.Kind kind, long nanos) {
-        Timer timer = timers.get(kind);
-        try {
-            if (timer != null) {
-                timer.record(nanos, TimeUnit.NANOSECONDS);
-            }
-        } catch (RuntimeException | LinkageError e) {
-            if (!warnedOfFailure) {
-                warnedOfFailure = true;
-                LOG.warn("The registry failed to record a duration; further failures are not logged", e);
-            }
+        DurationRecorder current = recorder;
+        if (current != null) {
+            current.flush();
         }
     }
 
     /** Stops recording, and removes the timers. Does not wait for the thread, which the registry may be blocking. */
     void close() {
         origin.durations().ifPresent(durations -> durations.remove(this));
-        closed = true;
-        LockSupport.unpark(recorder);
+        DurationRecorder current = recorder;
+        if (current != null) {
+            recorder = null;
+            current.release();
+        }
         timers.values().forEach(registry::remove);
     }
 }

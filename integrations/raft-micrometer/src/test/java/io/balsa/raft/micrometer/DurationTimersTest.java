@@ -9,9 +9,9 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.fixtures.nodes.Counter;
 import io.balsa.raft.fixtures.nodes.Nodes;
-import io.balsa.raft.runtime.telemetry.Durations;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.cumulative.CumulativeTimer;
 import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
@@ -23,6 +23,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
@@ -231,17 +232,43 @@ class DurationTimersTest {
     }
 
     @Test
+    @DisplayName("of all binders of a registry share one thread, which ends with the last binder")
+    void oneThreadPerRegistry() {
+        RaftHost host = startHost();
+        List<Thread> recorders = new CopyOnWriteArrayList<>();
+        MeterRegistry shared = recordingBy(() -> recorders.add(Thread.currentThread()));
+        RaftMeterBinder first = new RaftMeterBinder(host.group(1), Tags.of("group", "1"));
+        RaftMeterBinder second = new RaftMeterBinder(host.group(2), Tags.of("group", "2"));
+        first.bindTo(shared);
+        second.bindTo(shared);
+
+        host.group(1).barrier().join();
+        await().until(() -> !recorders.isEmpty());
+        first.close();
+        int before = recorders.size();
+        for (int i = 0; i < 50; i++) {
+            host.group(2).barrier().join();
+        }
+        await().until(() -> recorders.size() >= before + 50);
+        second.close();
+
+        assertThat(recorders).containsOnly(recorders.get(0));
+        await().until(() -> !recorders.get(0).isAlive());
+    }
+
+    @Test
     @DisplayName("drop the newest samples if their queue is full, and then take more")
     void fullQueue() {
+        Timer timer = registry.timer("any");
         DurationQueue queue = new DurationQueue();
         List<Long> recorded = new ArrayList<>();
         for (int i = 0; i <= DurationQueue.CAPACITY; i++) {
-            queue.offer(Durations.Kind.COMMIT, i);
+            queue.offer(timer, i);
         }
 
-        queue.drainTo((kind, nanos) -> recorded.add(nanos));
-        queue.offer(Durations.Kind.SNAPSHOT, 7);
-        queue.drainTo((kind, nanos) -> recorded.add(nanos));
+        queue.drainTo((target, nanos) -> recorded.add(nanos));
+        queue.offer(timer, 7);
+        queue.drainTo((target, nanos) -> recorded.add(nanos));
 
         assertThat(recorded)
                 .hasSize(DurationQueue.CAPACITY + 1)
