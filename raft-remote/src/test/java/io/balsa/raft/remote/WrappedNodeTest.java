@@ -107,6 +107,7 @@ class WrappedNodeTest {
         node.propose(bytes("a=2")).get();
 
         assertThat(text(watch.get())).isEqualTo("2!");
+        assertThat(node.health().problems()).isEmpty();
     }
 
     @Test

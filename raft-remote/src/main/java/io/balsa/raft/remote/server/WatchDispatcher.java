@@ -107,7 +107,7 @@ public final class WatchDispatcher implements AutoCloseable {
     private void watch(RunningBatch running, int index, Item item, RaftNode node, WatchBatch.Condition condition) {
         Optional<Watchable> watchable = Watchable.of(node);
         if (watchable.isEmpty()) {
-            running.add(Reply.of(index, Status.BUSY, "this node supports only polling"));
+            running.add(pollingOnly(index));
             return;
         }
         CompletableFuture<Optional<byte[]>> watch;
@@ -128,7 +128,14 @@ public final class WatchDispatcher implements AutoCloseable {
                 .orElseGet(() -> failure == null ? answered(running, index, change) : failed(index, failure))));
     }
 
+    private static Reply pollingOnly(int index) {
+        return Reply.of(index, Status.BUSY, "this node supports only polling");
+    }
+
     private Reply failed(int index, Throwable failure) {
+        if (failure instanceof Watchable.PollingOnlyException) {
+            return pollingOnly(index);
+        }
         if (failure instanceof ProposalRefusedException refusal
                 && refusal.reason() == ProposalRefusedException.Reason.OVERLOADED) {
             refused.increment();

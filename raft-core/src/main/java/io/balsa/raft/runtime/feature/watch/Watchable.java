@@ -14,6 +14,15 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface Watchable {
 
+    /** The failure of a watch that no node can hold, however idle. The caller must poll. */
+    final class PollingOnlyException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        PollingOnlyException() {
+            super("the node's wrapper supports only polling");
+        }
+    }
+
     /** The watches of a node, or of an application's wrapper of one; empty for another implementation of {@link RaftNode}. */
     static Optional<Watchable> of(RaftNode node) {
         return RemoteIntake.isUnwrapped(node)

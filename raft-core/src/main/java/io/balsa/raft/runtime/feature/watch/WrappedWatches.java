@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime.feature.watch;
 
-import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
@@ -103,8 +102,7 @@ record WrappedWatches(RaftNode wrapper, Watchable node) implements Watchable {
             } else if (policy == ReadPolicy.LOCAL) { // the caller goes on with an ordinary watch
                 complete(Optional.empty());
             } else {
-                completeExceptionally(new ProposalRefusedException(
-                        ProposalRefusedException.Reason.OVERLOADED, "the node's wrapper supports only polling"));
+                completeExceptionally(new PollingOnlyException());
             }
         }
 
