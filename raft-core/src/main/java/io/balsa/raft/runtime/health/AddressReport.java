@@ -42,7 +42,10 @@ public final class AddressReport {
         return problems;
     }
 
-    /** An ignored address counts only while no leader is known, because outdated bootstrap addresses are normal. A {@link Move} always counts. */
+    /**
+     * An ignored address counts only while no leader is known, because outdated bootstrap addresses are normal. A {@link Move} always
+     * counts, unless it may be only another name.
+     */
     static List<String> problems(NodeParts parts, RaftStatus status, Optional<Move> move) {
         List<String> problems = new ArrayList<>();
         TransportChecks checks = new TransportChecks(parts.transport(), parts.config());
@@ -66,7 +69,8 @@ public final class AddressReport {
             }
             if (stored.id().equals(parts.self())
                     && move.isPresent()
-                    && move.get().isMissingFrom(stored)) {
+                    && move.get().isMissingFrom(stored)
+                    && (!move.get().mayBeAlias() || status.leader().isEmpty())) {
                 problems.add("node " + stored.id().value() + " is configured at " + given
                         + ", but the membership lists it at " + stored.address()
                         + "; if it has moved, run 'readdress " + stored.id().value() + " " + given

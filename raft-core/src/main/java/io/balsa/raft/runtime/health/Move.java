@@ -15,8 +15,12 @@ import java.util.regex.Pattern;
  *
  * @param from the node's address in the membership that it started with
  * @param to the node's configured address
+ * @param mayBeAlias whether the node already had other voters when it started, and only the host differs. Those voters may well reach the
+ *     node under both names
  */
-public record Move(String from, String to) {
+public record Move(String from, String to, boolean mayBeAlias) {
+
+    private static final Pattern HOST = Pattern.compile("(?<=^|//)(\\[[^]]*]|[^:/]+)(?=:\\d|/|$)");
 
     private static final Pattern LOOPBACK = Pattern.compile("(?i)(?<=^|//)(localhost|\\[::1])(?=[:/]|$)");
 
@@ -36,8 +40,9 @@ public record Move(String from, String to) {
                 || parts.options().addressOverrides().containsKey(self)) {
             return Optional.empty();
         }
-        Move move = new Move(
-                stored.member(self).orElseThrow().address(), configured.get().address());
+        String from = stored.member(self).orElseThrow().address();
+        String to = configured.get().address();
+        Move move = new Move(from, to, stored.voters().size() > 1 && AddressReport.isSame(anyHost(from), anyHost(to)));
         boolean wasAlone = history.stream()
                 .anyMatch(earlier -> earlier.voters().equals(Set.of(self)) && lists(earlier, self, move.from));
         boolean moved = wasAlone
@@ -58,6 +63,10 @@ public record Move(String from, String to) {
                 .member(id)
                 .filter(member -> AddressReport.isSame(oneLoopback(member.address()), oneLoopback(address)))
                 .isPresent();
+    }
+
+    private static String anyHost(String address) {
+        return HOST.matcher(address).replaceFirst("host");
     }
 
     /** Other names are not resolved, because a lookup can block. */

@@ -46,6 +46,21 @@ class MovedSoleVoterTest {
         }
     }
 
+    @Test
+    @DisplayName("is not confused with a first node that gets another name after the cluster has grown")
+    void renamedAfterGrowing() {
+        RaftNode first = nodes.start(nodes.builder(1).member(1, "10.0.0.1:7001").storage(firstStore));
+        commit();
+        nodes.start(nodes.builder(2).member(1, "10.0.0.1:7001").join());
+        first.membership().addVoter(2, "10.0.0.2:7001").join();
+        nodes.stop(1);
+
+        RaftNode renamed =
+                nodes.start(nodes.builder(1).member(1, "http://raft-1:7001").storage(firstStore));
+
+        await().until(() -> renamed.health().ready() && !renamed.health().has(RaftHealth.Kind.ADDRESS));
+    }
+
     private void bootstrap() {
         startFirst(bound(ANY_PORT));
         await().until(() -> nodes.get(1).status().membershipIndex() > 0); // the log has the address
