@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import io.balsa.raft.OpenCommand.Phase;
 import io.balsa.raft.async.OwnedFuture;
+import io.balsa.raft.runtime.agent.SessionQueues;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -11,6 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of a session whose outcome its client does not know, and the numbers of those to come. Safe for use by many
@@ -22,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class OpenCommands {
 
-    /** About a node's default {@link RaftConfig#maxPendingBytes}; a session cannot see the settings behind its channel. */
+    /** The limit of one session, which is about a node's default {@link RaftConfig#maxPendingBytes}. */
     static final long MAX_QUEUED_BYTES = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
 
     /** The heap that a queued command needs for its future, its callback and its entries in the collections. */
@@ -32,9 +35,9 @@ final class OpenCommands {
     private final NavigableSet<Long> queued = new TreeSet<>();
     private final OversizedTurns turns = new OversizedTurns();
     private long queuedBytes;
-    private long
-            queuedOversizedBytes; // counted apart, so that one such command neither fills the queue nor needs an empty
-    // one
+    // Counted apart, so that one such command neither fills the queue nor needs an empty one.
+    private long queuedOversizedBytes;
+    private volatile @Nullable SessionQueues shared; // null until a request has reached a node of this process
     private long nextSequence;
     private boolean isDraining;
     private volatile boolean ended;
@@ -63,7 +66,45 @@ final class OpenCommands {
         if (isFull || isBlocked(nextSequence)) {
             return Optional.empty();
         }
-        return Optional.of(put(OpenCommand.first(nextSequence++, command, isQueued ? Phase.QUEUED : Phase.IN_FLIGHT)));
+        SessionQueues limits = shared;
+        boolean hasPlace = isInWindow(nextSequence); // which other sessions cannot take away
+        if (limits != null && !hasPlace && !limits.admits(allQueuedBytes(), queuedBytesOf(command))) {
+            return Optional.empty();
+        }
+        // A large command's wait for its turn stands in for retries, which have no such limit either.
+        BooleanSupplier isLate = limits == null || (hasPlace && OversizedTurns.isOversized(command))
+                ? SessionQueues.NEVER_LATE
+                : limits.beginWait();
+        return Optional.of(
+                put(OpenCommand.first(nextSequence++, command, isQueued ? Phase.QUEUED : Phase.IN_FLIGHT, isLate)));
+    }
+
+    /** Whether commands wait for a place in the window. */
+    synchronized boolean hasQueued() {
+        return !queued.isEmpty();
+    }
+
+    /** Adopts the limits of the node that a request has reached, and moves the queue's bytes to that node's budget. */
+    void onReached(SessionQueues limits) {
+        if (limits.equals(shared)) {
+            return;
+        }
+        synchronized (this) {
+            resizeShared(allQueuedBytes(), 0);
+            shared = limits;
+            resizeShared(0, allQueuedBytes());
+        }
+    }
+
+    private void resizeShared(long oldBytes, long newBytes) {
+        SessionQueues limits = shared;
+        if (limits != null) {
+            limits.onResized(oldBytes, newBytes);
+        }
+    }
+
+    private long allQueuedBytes() {
+        return queuedBytes + queuedOversizedBytes;
     }
 
     private OpenCommand put(OpenCommand command) {
@@ -76,6 +117,7 @@ final class OpenCommands {
     }
 
     private void count(byte[] command, int sign) {
+        resizeShared(allQueuedBytes(), allQueuedBytes() + sign * queuedBytesOf(command));
         if (OversizedTurns.isOversized(command)) {
             queuedOversizedBytes += sign * queuedBytesOf(command);
         } else {
@@ -111,7 +153,7 @@ final class OpenCommands {
         return true;
     }
 
-    /** Takes the first queued command if it can be sent now, or has nothing to wait for. Otherwise ends the draining. */
+    /** Takes the first queued command if it can be sent now, is late, or has nothing to wait for. Otherwise ends the draining. */
     synchronized Optional<OpenCommand> dequeue() {
         for (OptionalLong next = turns.next(); next.isPresent(); next = turns.next()) {
             OpenCommand found = get(next.getAsLong());
@@ -123,7 +165,10 @@ final class OpenCommands {
         }
         while (!queued.isEmpty()) {
             long first = queued.first();
-            if (!ended && !isInWindow(first) && !isBlocked(first)) {
+            if (!ended
+                    && !isInWindow(first)
+                    && !isBlocked(first)
+                    && !get(first).isLate().getAsBoolean()) {
                 break;
             }
             if (!withdrawIfCancelled(first)) {

@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.async.OwnedFuture;
+import io.balsa.raft.runtime.agent.SessionQueues;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRefusal;
@@ -32,6 +33,11 @@ import java.util.function.Supplier;
  * holds 64 MiB or a sixteenth of the heap, whichever is less, counting 256 extra bytes for each command. More are refused as
  * {@link ProposalRefusedException.Reason#OVERLOADED}. So are commands that would have to wait for one whose retries have run
  * out: {@linkplain #resolve resolve} or {@linkplain #abandon abandon} that one.
+ *
+ * <p>If the channel calls a node of this process on the same thread, that node's limits apply too. All sessions of the node or its host
+ * share a quarter of the heap for their queues; beyond that, each session keeps a small share. A queued command that has not started within
+ * {@link RaftConfig#maxQueueDelay} is refused as {@code OVERLOADED}; the session checks that time at each proposal and each reply. While
+ * commands are queued, the session also stops retrying a command that the node still refuses as {@code OVERLOADED} after that time.
  *
  * <p><b>Large commands.</b> Commands above 4 MiB have the queue's limit a second time, and one of them always fits. The same limit applies
  * to those in flight, because a node would refuse more. The others wait for their turn, and smaller commands overtake them.
@@ -169,7 +175,11 @@ public final class RaftSession {
             return CompletableFuture.failedFuture(new SessionExpiredException(id, Outcome.NOT_APPLIED));
         }
         Optional<OpenCommand> added = commands.add(command.clone());
-        return added.isPresent() ? start(added.get()) : CompletableFuture.failedFuture(overloaded());
+        if (added.isPresent()) {
+            return start(added.get());
+        }
+        drainQueue(); // late commands may have filled the queue
+        return CompletableFuture.failedFuture(overloaded());
     }
 
     /**
@@ -282,6 +292,8 @@ public final class RaftSession {
     private void onDequeued(OpenCommand command) {
         if (commands.hasEnded()) {
             onRefused(command, SessionRefusal.SESSION_EXPIRED, command.mayBeApplied());
+        } else if (command.isLate().getAsBoolean()) {
+            giveUp(command, late(), command.mayBeApplied());
         } else if (commands.isInWindow(command.sequence())) {
             send(command);
         } else {
@@ -314,6 +326,19 @@ public final class RaftSession {
             @Override
             public boolean isCancelled() {
                 return commands.get(command.sequence()).answer().isDone();
+            }
+
+            @Override
+            public void onReached(SessionQueues limits) {
+                commands.onReached(limits);
+            }
+
+            @Override
+            public boolean onAttemptFailed(Throwable failure, boolean mayBeApplied) {
+                drainQueue(); // in an outage, nothing else may refuse the late commands
+                // A late command's retries would keep the window from moving, and make the queued commands late too.
+                return mayBeApplied
+                        || !(isOverload(failure) && command.isLate().getAsBoolean() && commands.hasQueued());
             }
         };
         new SessionExchange(route, retry, request, command.mayBeApplied(), asker, command.answer()).attempt();
@@ -396,6 +421,17 @@ public final class RaftSession {
     private static ProposalRefusedException overloaded() {
         return new ProposalRefusedException(
                 ProposalRefusedException.Reason.OVERLOADED, "too many unacknowledged session commands");
+    }
+
+    private static ProposalRefusedException late() {
+        return new ProposalRefusedException(
+                ProposalRefusedException.Reason.OVERLOADED,
+                "the command cannot start within maxQueueDelay, because its session has too many in flight");
+    }
+
+    private static boolean isOverload(Throwable failure) {
+        return failure instanceof ProposalRefusedException refused
+                && refused.reason() == ProposalRefusedException.Reason.OVERLOADED;
     }
 
     private static IllegalStateException unexpected(SessionAnswer answer) {

@@ -1,6 +1,8 @@
 package io.balsa.raft;
 
 import io.balsa.raft.async.OwnedFuture;
+import io.balsa.raft.runtime.agent.SessionQueues;
+import io.balsa.raft.runtime.request.WrappedCalls;
 import io.balsa.raft.session.FailureMessage;
 import io.balsa.raft.session.SessionAnswer;
 import java.util.Objects;
@@ -37,6 +39,18 @@ final class SessionExchange {
 
         /** Whether the caller has cancelled the request or let it time out. */
         boolean isCancelled();
+
+        /** An attempt has reached a node with these limits. */
+        default void onReached(SessionQueues limits) {}
+
+        /**
+         * An attempt has failed. Returns whether the retry policy should be asked.
+         *
+         * @param mayBeApplied whether any attempt so far may have been applied
+         */
+        default boolean onAttemptFailed(Throwable failure, boolean mayBeApplied) {
+            return true;
+        }
     }
 
     private final AtomicReference<SessionChannel> route;
@@ -78,10 +92,16 @@ final class SessionExchange {
     void attempt() {
         attempts++;
         CompletableFuture<byte[]> answer;
+        WrappedCalls call = WrappedCalls.observing();
         try {
-            answer = Objects.requireNonNull(channel().propose(request.get()), "the session channel returned null");
+            answer = Objects.requireNonNull(
+                    call.run(() -> channel().propose(request.get())), "the session channel returned null");
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
+        }
+        SessionQueues limits = call.sessionQueues();
+        if (limits != null) {
+            asker.onReached(limits);
         }
         outcome.dependOn(answer);
         var unused = answer.whenComplete((bytes, failure) -> {
@@ -113,6 +133,10 @@ final class SessionExchange {
             asker.onGivenUp(
                     failure,
                     mayBeApplied && FailureMessage.parse(failure.getMessage()).isEmpty());
+            return;
+        }
+        if (!asker.onAttemptFailed(failure, mayBeApplied)) {
+            asker.onGivenUp(failure, mayBeApplied);
             return;
         }
         SessionChannel current = channel();

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.balsa.raft.async.OwnedFuture;
+import io.balsa.raft.runtime.agent.SessionQueues;
+import io.balsa.raft.runtime.request.WrappedCalls;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class SessionQueueTest {
 
+    private static final Duration LIMIT = Duration.ofSeconds(1);
     private static final byte[] LARGE = new byte[10 << 20];
     private static final int LARGE_AT_ONCE =
             (int) Math.max(1, OpenCommands.MAX_QUEUED_BYTES / (LARGE.length + OpenCommands.QUEUED_OVERHEAD_BYTES));
@@ -37,6 +40,7 @@ class SessionQueueTest {
     private final SessionCluster cluster = new SessionCluster();
     private final Deque<Request> inFlight = new ArrayDeque<>();
     private final RaftSession session = open(SessionRetry.never());
+    private long nowNanos;
 
     @Test
     void appliesABurstOnceAndInOrder() {
@@ -276,6 +280,113 @@ class SessionQueueTest {
             applier.shutdownNow();
             callers.shutdownNow();
         }
+    }
+
+    @Test
+    void refusesOnlyTheCommandsThatHaveWaitedBeyondMaxQueueDelay() {
+        RaftSession limited = openAt(limits(LIMIT, 1 << 20), SessionRetry.never());
+        CompletableFuture<Applied> late = queueOne(limited);
+        nowNanos += LIMIT.toNanos();
+        CompletableFuture<Applied> timely = limited.propose(bytes("timely"));
+        assertThat(late).isNotDone();
+
+        nowNanos++;
+        replyToAll();
+
+        assertOverloaded(late);
+        assertThat(timely).isCompleted();
+        assertThat(cluster.ran).hasSize(MAX_UNACKNOWLEDGED + 1).doesNotContain("queued");
+    }
+
+    @Test
+    void waitsWithoutMaxQueueDelay() {
+        CompletableFuture<Applied> queued = queueOne(openAt(limits(Duration.ZERO, 1 << 20), SessionRetry.never()));
+
+        nowNanos += Duration.ofHours(1).toNanos();
+        replyToAll();
+
+        assertThat(queued).isCompleted();
+    }
+
+    @Test
+    void refusesALateCommandDuringAnOutage() {
+        CompletableFuture<Applied> late = queueOne(openAt(limits(LIMIT, 1 << 20), SessionRetry.times(5)));
+        nowNanos += 2 * LIMIT.toNanos();
+
+        inFlight.removeFirst().reply().completeExceptionally(new OutcomeUnknownException("lost"));
+
+        assertOverloaded(late);
+    }
+
+    @Test
+    void endsTheRetriesOfALateCommandOnlyIfItWasNeverAppliedAndOthersWait() {
+        RaftSession limited = openAt(limits(LIMIT, 1 << 20), SessionRetry.times(5));
+        List<CompletableFuture<Applied>> window = propose(limited, MAX_UNACKNOWLEDGED);
+        var refusal = new ProposalRefusedException(ProposalRefusedException.Reason.OVERLOADED, "busy");
+        nowNanos += 2 * LIMIT.toNanos();
+
+        inFlight.removeLast().reply().completeExceptionally(refusal);
+        var unused = limited.propose(bytes("queued"));
+        inFlight.removeLast().reply().completeExceptionally(new OutcomeUnknownException("lost"));
+        inFlight.removeLast().reply().completeExceptionally(refusal);
+        reply(inFlight.removeLast());
+        inFlight.removeLast().reply().completeExceptionally(refusal);
+
+        assertThat(window.get(MAX_UNACKNOWLEDGED - 1)).isCompleted();
+        assertOverloaded(window.get(MAX_UNACKNOWLEDGED - 2));
+    }
+
+    @Test
+    void sharesItsNodesBudgetWithStuckSessionsAndKeepsAPartOfIt() {
+        SessionQueues node = limits(Duration.ZERO, 800 * OpenCommands.QUEUED_OVERHEAD_BYTES);
+
+        List<Integer> queued = IntStream.range(0, 4)
+                .mapToObj(i -> fill(openAt(node, SessionRetry.never())))
+                .toList();
+        replyToAll();
+
+        assertThat(queued).containsExactly(800, 50, 33, 25);
+        assertThat(fill(openAt(node, SessionRetry.never()))).isEqualTo(800);
+    }
+
+    @Test
+    void takesItsQueuedBytesAlongToAnotherNode() {
+        SessionQueues first = limits(Duration.ZERO, 800 * OpenCommands.QUEUED_OVERHEAD_BYTES);
+        SessionQueues second = limits(Duration.ZERO, 800 * OpenCommands.QUEUED_OVERHEAD_BYTES);
+        RaftSession moving = openAt(first, SessionRetry.never());
+        assertThat(fill(moving)).isEqualTo(800);
+
+        moving.moveTo(channelTo(second));
+        reply(inFlight.removeFirst());
+
+        assertThat(fill(openAt(first, SessionRetry.never()))).isEqualTo(800);
+        assertThat(fill(openAt(second, SessionRetry.never()))).isEqualTo(50);
+    }
+
+    /** Proposes empty commands until one is refused, and returns how many are queued. */
+    private static int fill(RaftSession session) {
+        int accepted = 0;
+        while (!session.propose(new byte[0]).isDone()) {
+            accepted++;
+        }
+        return accepted - MAX_UNACKNOWLEDGED;
+    }
+
+    private SessionQueues limits(Duration maxDelay, int maxBytes) {
+        return new SessionQueues(maxDelay, () -> nowNanos, maxBytes);
+    }
+
+    private RaftSession openAt(SessionQueues node, SessionRetry retry) {
+        RaftSession opened = open(retry);
+        opened.moveTo(channelTo(node));
+        return opened;
+    }
+
+    private SessionChannel channelTo(SessionQueues node) {
+        return request -> {
+            WrappedCalls.onSessionRequest(node);
+            return hold(request);
+        };
     }
 
     private CompletableFuture<Void> proposeAll(String prefix, int count) {

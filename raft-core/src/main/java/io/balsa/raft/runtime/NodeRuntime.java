@@ -45,6 +45,7 @@ import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Oversize;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.agent.SessionQueues;
 import io.balsa.raft.runtime.agent.Startup;
 import io.balsa.raft.runtime.consensus.LearnerLinks;
 import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
@@ -130,6 +131,7 @@ public final class NodeRuntime
     private final LeadershipNotifier leadership;
     private final FlightRecorderProbe recorder;
     private final Placement placement;
+    private final SessionQueues sessionQueues;
     private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
     private final StateMeter stateMeter;
     private final Requests requests = new Requests(Completion.ON_EXECUTOR);
@@ -159,6 +161,9 @@ public final class NodeRuntime
                 () -> state == State.RUNNING && !hasStopped() ? ClientDirectory.membersOf(status()) : List.of(),
                 () -> LearnerLinks.onDemand(status().membership(), parts.self()));
         this.placement = Placement.of(parts, seams.hosting(), clients);
+        this.sessionQueues = seams.hosting()
+                .map(Hosting::sessionQueues)
+                .orElseGet(() -> new SessionQueues(parts.config().maxQueueDelay(), seams.clock()));
         this.leadership = new LeadershipNotifier(parts.self());
         this.recorder = new FlightRecorderProbe(parts.self());
         boolean counts = parts.options().counts();
@@ -546,9 +551,9 @@ public final class NodeRuntime
     }
 
     @Override
-    public boolean onlyAwaitsLeader() {
+    public boolean onlyAwaitsLeader(long attemptNanos) {
         RunningNode node = running;
-        return node != null && node.onlyAwaitsLeader();
+        return node != null && node.onlyAwaitsLeader(attemptNanos);
     }
 
     /** Unlike {@code thenApply}, does not wrap a failure in a {@code CompletionException}. */
@@ -672,6 +677,7 @@ public final class NodeRuntime
         @Override
         public SessionChannel sessions() {
             return request -> {
+                WrappedCalls.onSessionRequest(sessionQueues);
                 Patience patience = WrappedCalls.remotePatience();
                 // The channel owns the request, so the copy only guards against a caller's mistake.
                 boolean isCostly = request.length > Oversize.ORDINARY_BYTES + SessionRequest.COMMAND_AT;

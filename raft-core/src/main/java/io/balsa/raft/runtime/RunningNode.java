@@ -32,7 +32,6 @@ import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.runtime.apply.Database;
 import io.balsa.raft.runtime.consensus.AdminRequest;
-import io.balsa.raft.runtime.feature.forwarding.Forwarder;
 import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.health.HealthCheck;
@@ -206,7 +205,7 @@ public final class RunningNode implements Transport.Receiver {
     }
 
     /** A leader whose state machine is stalled gives way by itself, if another voter could do better. */
-    boolean onlyAwaitsLeader() {
+    boolean onlyAwaitsLeader(long attemptNanos) {
         if (replica.watchdog.isConsensusStalled()) {
             return false;
         }
@@ -215,7 +214,7 @@ public final class RunningNode implements Transport.Receiver {
                 ? parts.config().checkQuorum() && now.appliedIndex() < now.commitIndex()
                 : replica.departure
                         .forwarder()
-                        .filter(Forwarder::onlyAwaitsLeader)
+                        .filter(forwarder -> forwarder.onlyAwaitsLeader(attemptNanos))
                         .isPresent();
     }
 

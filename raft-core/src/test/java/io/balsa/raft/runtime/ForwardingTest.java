@@ -114,6 +114,50 @@ class ForwardingTest {
     }
 
     @Test
+    @DisplayName("gets an unknown outcome once its leader cannot commit")
+    void leaderCannotCommit() {
+        cluster.advance(Duration.ofSeconds(1));
+        cluster.loses = message -> message instanceof AppendEntries;
+        CompletableFuture<Applied> done = cluster.propose(follower, "x");
+
+        cluster.advance(Duration.ofSeconds(4));
+        assertThat(done).isNotDone();
+        cluster.advance(Duration.ofSeconds(4));
+
+        assertThat(cluster.node(leader).status().isLeader()).isTrue();
+        assertUnknown(done);
+    }
+
+    @Test
+    @DisplayName("may outlast a client's attempt only while the follower hears its leader")
+    void outlastsAnAttemptWhileTheLeaderIsHeard() {
+        Duration attempt = Duration.ofMillis(800);
+        NodeRuntime node = cluster.server(follower).node;
+        cluster.loses = message -> message instanceof AppendEntries;
+        var unused = cluster.propose(follower, "x");
+        cluster.advance(attempt);
+        assertThat(node.onlyAwaitsLeader(attempt.toNanos())).isTrue();
+
+        cluster.loses = message -> true;
+        cluster.advance(attempt.dividedBy(2));
+
+        assertThat(node.onlyAwaitsLeader(attempt.toNanos())).isFalse();
+    }
+
+    @Test
+    @DisplayName("does not outlast a client's attempt if it never reached the leader")
+    void endsWithTheAttemptIfLost() {
+        Duration attempt = Duration.ofMillis(800);
+        cluster.loses = message -> message instanceof ForwardedProposal;
+        var unused = cluster.propose(follower, "x");
+
+        cluster.advance(attempt);
+
+        assertThat(cluster.server(follower).node.onlyAwaitsLeader(attempt.toNanos()))
+                .isFalse();
+    }
+
+    @Test
     @DisplayName("completes only after the follower has applied it, so that the caller reads its own writes")
     void readsItsWrites() {
         cluster.loses = message ->

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,6 +102,38 @@ class WaitingCommandTest {
         await().pollInterval(Duration.ofMillis(20)).until(() -> step() && replies.isDone());
 
         assertThat(replies.join()).isEmpty();
+    }
+
+    @Test
+    void endsWithItsAttemptAtAFollowerThatAppliesEntriesButLags() {
+        Semaphore slow = new Semaphore(0);
+        AtomicLong slowId = new AtomicLong();
+        try (Nodes nodes = new Nodes("queue").timingMillis(1000, 100).config(config -> config.forwardProposals(true))) {
+            IntStream.rangeClosed(1, 3)
+                    .forEach(id -> nodes.start(nodes.builder(id, 3).stateMachine(command -> {
+                        slow.acquireUninterruptibly(id == slowId.get() ? 1 : 0);
+                        return new byte[0];
+                    })));
+            await().until(() ->
+                    nodes.all().stream().allMatch(each -> each.health().ready()));
+            RaftNode leader = nodes.leader();
+            slowId.set(leader.identity().node().value() % 3 + 1);
+            endpoint.close();
+            endpoint = RaftEndpoint.builder(nodes.get(slowId.get())).start();
+            CompletableFuture.allOf(IntStream.range(0, 150)
+                            .mapToObj(i -> leader.propose(new byte[1]))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .join();
+
+            CompletableFuture<List<Reply.Status>> replies = post(/* patienceMillis= */ 60_000);
+            await().pollInterval(Duration.ofMillis(25)).until(() -> {
+                slow.release();
+                return replies.isDone();
+            });
+            slow.release(LOCAL_COMMANDS);
+
+            assertThat(replies.join()).isEmpty();
+        }
     }
 
     private boolean step() {

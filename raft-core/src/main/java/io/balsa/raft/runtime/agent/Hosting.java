@@ -107,6 +107,9 @@ public interface Hosting {
     /** The turns that the groups take on the apply threads. */
     TurnLength applyTurns();
 
+    /** The limits that the sessions of all groups share. */
+    SessionQueues sessionQueues();
+
     /** Counts the entries that all groups have applied. */
     LongAdder appliedEntries();
 

@@ -88,7 +88,8 @@ public final class LagMonitor implements Duty {
         return commitIndex < catchUp.goal();
     }
 
-    boolean cannotCommit() {
+    /** Whether this leader has had entries for the threshold, and has committed none. */
+    public boolean cannotCommit() {
         return cannotCommit;
     }
 

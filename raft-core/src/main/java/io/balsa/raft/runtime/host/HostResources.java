@@ -4,6 +4,7 @@ import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Oversize;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.agent.SessionQueues;
 import io.balsa.raft.runtime.telemetry.Durations;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
@@ -15,6 +16,7 @@ record HostResources(
         Workers workers,
         Multiplexer network,
         Hosting.Budgets budgets,
+        SessionQueues sessionQueues,
         ElectionTurns elections,
         TransferSlots transfers,
         AtomicBoolean draining,
@@ -38,6 +40,7 @@ record HostResources(
                 workers,
                 new Multiplexer(parts, seams, bundler, workers.consensus),
                 Hosting.Budgets.ofHost(parts.config()),
+                new SessionQueues(parts.config().maxQueueDelay(), seams.clock()),
                 new ElectionTurns(parts.limits().elections(), timeoutNanos, seams.clock()),
                 new TransferSlots(
                         parts.limits().transfersPerPeer(),

@@ -13,6 +13,7 @@ import io.balsa.raft.runtime.agent.AgentGroup;
 import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.agent.SessionQueues;
 import io.balsa.raft.runtime.agent.TurnLength;
 import io.balsa.raft.storage.Storage;
 import java.time.Duration;
@@ -211,6 +212,11 @@ final class HostedGroup implements Hosting {
     @Override
     public void whenChanged(Runnable action) {
         wake = action;
+    }
+
+    @Override
+    public SessionQueues sessionQueues() {
+        return host.sessionQueues();
     }
 
     @Override

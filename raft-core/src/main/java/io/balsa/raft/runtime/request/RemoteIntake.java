@@ -16,8 +16,12 @@ public interface RemoteIntake {
                 : WrappedCalls.remote(patience, () -> node.sessions().propose(request));
     }
 
-    /** Whether this node's commands wait only for the leader's state machine, so that no other node could return their results sooner. */
-    boolean onlyAwaitsLeader();
+    /**
+     * Whether this node's commands wait only for the leader's state machine, so that no other node could return their results sooner.
+     *
+     * @param attemptNanos the client's attempt timeout, which says how much delay by this node matters
+     */
+    boolean onlyAwaitsLeader(long attemptNanos);
 
     /** Whether this is the library's node itself, whose internal interfaces bypass no code of the application. */
     static boolean isUnwrapped(RaftNode node) {

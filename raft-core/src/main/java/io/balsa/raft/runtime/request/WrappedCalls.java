@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.request;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.runtime.agent.SessionQueues;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -11,22 +12,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries the library's calls through an application's wrapper or proxy of a node or a channel. The wrapper's methods have no parameter
  * for what the library must send or learn, so an instance marks the calling thread, and the node or client behind the wrapper reads and
- * annotates that mark (ADR 154). The requests that a wrapper makes on a marked thread are direct (ADR 66).
+ * annotates that mark (ADR 154). The requests that a wrapper makes on a marked thread are direct (ADR 66), unless the
+ * mark only {@linkplain #observing observes}.
  */
 public final class WrappedCalls {
 
     private static final ThreadLocal<@Nullable WrappedCalls> CURRENT = new ThreadLocal<>();
 
+    private final boolean direct;
     private final @Nullable Patience patience;
     private @Nullable Object reached;
     private byte @Nullable [] lastQuery;
     private int queries;
+    private @Nullable SessionQueues sessionQueues;
 
     public WrappedCalls() {
-        this(null);
+        this(/* direct= */ true, null);
     }
 
-    private WrappedCalls(@Nullable Patience patience) {
+    private WrappedCalls(boolean direct, @Nullable Patience patience) {
+        this.direct = direct;
         this.patience = patience;
     }
 
@@ -39,7 +44,12 @@ public final class WrappedCalls {
 
     /** Like {@link #direct}, and the session requests count as a remote client's: see {@link RemoteIntake#proposeRemote}. */
     static <T> T remote(Patience patience, Supplier<T> call) {
-        return new WrappedCalls(patience).run(call);
+        return new WrappedCalls(/* direct= */ true, patience).run(call);
+    }
+
+    /** A mark that changes nothing about this thread's requests. */
+    public static WrappedCalls observing() {
+        return new WrappedCalls(isDirect(), remotePatience());
     }
 
     /**
@@ -83,10 +93,16 @@ public final class WrappedCalls {
         return queries == 1 && Arrays.equals(lastQuery, query);
     }
 
+    /** The limits of the node to which the wrapper sent a session's request, if any. */
+    public @Nullable SessionQueues sessionQueues() {
+        return sessionQueues;
+    }
+
     // --- behind the wrapper ---
 
     public static boolean isDirect() {
-        return CURRENT.get() != null;
+        WrappedCalls call = CURRENT.get();
+        return call != null && call.direct;
     }
 
     /** The patience of the remote client for which this thread proposes, if any. */
@@ -100,6 +116,14 @@ public final class WrappedCalls {
         WrappedCalls call = CURRENT.get();
         if (call != null) {
             call.reached = asked;
+        }
+    }
+
+    /** Reports the limits of the node that has received a session's request. */
+    public static void onSessionRequest(SessionQueues queues) {
+        WrappedCalls call = CURRENT.get();
+        if (call != null) {
+            call.sessionQueues = queues;
         }
     }
 

@@ -220,7 +220,7 @@ public final class RunningBatch implements AutoCloseable {
 
     /**
      * Ends one wait. Reads that have not started are withdrawn, so that another node can run them. A query that is
-     * running keeps the batch open, because a retry would only run it again. So does a patient client's command while its node makes
+     * running keeps the batch open, because a retry would only run it again. So does a patient client's command while its leader makes
      * progress or no other node could do better, because a retry would lose its place in the queue. The other items then get their reply now.
      *
      * @return whether the batch stays open
@@ -252,8 +252,11 @@ public final class RunningBatch implements AutoCloseable {
             own.appliedIndex = node.status().appliedIndex();
             // Nothing is applied while a large command is being replicated, and its retry would be uploaded and
             // appended again.
-            boolean isAdvancing = own.appliedIndex > before || (mayWait && own.hasLarge);
-            if ((isAdvancing && node.health().ready()) || (mayWait && onlyAwaitsLeader(node))) {
+            boolean isUploading = mayWait && own.hasLarge;
+            boolean hasApplied = own.appliedIndex > before;
+            // A follower that lags applies entries too, but only its leader's progress brings the command nearer.
+            boolean isAdvancing = isUploading || (hasApplied && node.status().isLeader());
+            if ((isAdvancing && node.health().ready()) || ((mayWait || hasApplied) && onlyAwaitsLeader(node))) {
                 inProgress.or(own.items);
             }
         });
@@ -264,9 +267,9 @@ public final class RunningBatch implements AutoCloseable {
     }
 
     /** A long command stalls all nodes, and a backlog that all nodes share makes the followers unready. */
-    private static boolean onlyAwaitsLeader(RaftNode node) {
+    private boolean onlyAwaitsLeader(RaftNode node) {
         return WrappedCalls.unwrap(node, RemoteIntake.class)
-                .filter(RemoteIntake::onlyAwaitsLeader)
+                .filter(intake -> intake.onlyAwaitsLeader(waitNanos))
                 .isPresent();
     }
 

@@ -42,7 +42,8 @@ class FailedCommandsIT {
     }
 
     @Test
-    @DisplayName("a bad value fails only its command and stops no node of the latest release, and levelChanged runs once")
+    @DisplayName(
+            "a bad value fails only its command and stops no node of the latest release, and levelChanged runs once")
     void besideTheLatestRelease() throws IOException {
         bootstrap(CURRENT, Build.latestRelease(), Build.FIFTH_LEVEL);
 

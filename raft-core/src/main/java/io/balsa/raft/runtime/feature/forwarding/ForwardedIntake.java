@@ -80,7 +80,7 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
     private final ByteBudget pendingBytes;
     private final Sender sender;
     private final Runnable wake;
-    private final BooleanSupplier applyStalled;
+    private final BooleanSupplier isStuck;
     private final Inbox<NodeMessage> replies = new Inbox<>();
     private final long noticeIntervalNanos;
     private final long lingerNanos;
@@ -96,7 +96,10 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
     private volatile long term; // 0 until a forwarded proposal arrives
     private volatile @Nullable CompletableFuture<Void> finished; // null until the node is about to stop
 
-    /** @param wake wakes the consensus agent */
+    /**
+     * @param isStuck whether the commands that this node holds make no progress, so that their followers should not wait for them
+     * @param wake wakes the consensus agent
+     */
     public ForwardedIntake(
             RaftCore core,
             RaftConfig config,
@@ -104,13 +107,13 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
             CommandCheck check,
             ByteBudget pendingBytes,
             Sender sender,
-            BooleanSupplier applyStalled,
+            BooleanSupplier isStuck,
             Runnable wake) {
         this.core = core;
         self = core.self();
         noticeIntervalNanos = config.electionTimeout().toNanos() / 2;
         lingerNanos = Math.min(2 * config.heartbeatInterval().toNanos(), noticeIntervalNanos);
-        this.applyStalled = applyStalled;
+        this.isStuck = isStuck;
         this.quarantine = quarantine;
         this.check = check;
         this.pendingBytes = pendingBytes;
@@ -421,8 +424,8 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
         }
         nextNoticeNanos = nowNanos + noticeIntervalNanos;
         held.removeIf(ForwardedCommand::hasEnded);
-        if (core.role() != RaftRole.LEADER && applyStalled.getAsBoolean()) {
-            return; // the followers should give up, so that their sessions retry at the next leader
+        if (isStuck.getAsBoolean()) {
+            return; // the followers should give up, so that their callers get an outcome or retry at the next leader
         }
         Map<Origin, Long> lowest = new LinkedHashMap<>();
         for (ForwardedCommand command : held) {

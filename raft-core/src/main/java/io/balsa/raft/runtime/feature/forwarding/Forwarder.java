@@ -72,6 +72,9 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
     /** More than the proposals that the leader is likely to refuse for each entry that it commits. */
     private static final long NUMBERS_PER_ENTRY = 1024;
 
+    /** However short a client's attempt is, a leader counts as heard for this many heartbeat intervals. */
+    private static final int MISSED_HEARTBEATS = 3;
+
     private final RaftCore core;
     private final NodeId self;
     private final long incarnation;
@@ -380,7 +383,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
             if (!asked.route.leader.equals(notice.from())) {
                 return asked;
             }
-            asked.route.onHeard(nowNanos);
+            asked.route.onReplied(nowNanos);
             return new Waiting(asked.proposal, asked.route, asked.sentNanos, nowNanos + timeoutNanos);
         });
     }
@@ -416,12 +419,24 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
         });
     }
 
-    /** Whether proposals await the leader's replies, and this node holds back no result for long. Called by any thread. */
-    public boolean onlyAwaitsLeader() {
-        return !waiting.isEmpty()
-                && (apply.appliedIndex() >= timedResultIndex
-                        || clock.nanoTime() - timedResultNanos
-                                < config.electionTimeout().toNanos());
+    /**
+     * Whether a client whose attempt has lasted this long would gain nothing at another node. The leader must have replied meanwhile,
+     * and neither its silence nor this node's own lag may have taken half of the attempt. Called by any thread.
+     */
+    public boolean onlyAwaitsLeader(long attemptNanos) {
+        long nowNanos = clock.nanoTime();
+        if (apply.appliedIndex() < timedResultIndex) {
+            return nowNanos - timedResultNanos < attemptNanos / 2;
+        }
+        Map.Entry<Long, Waiting> oldest = waiting.firstEntry();
+        if (oldest == null) {
+            return false;
+        }
+        Waiting asked = oldest.getValue();
+        long maxSilenceNanos = Math.max(
+                attemptNanos / 2, MISSED_HEARTBEATS * config.heartbeatInterval().toNanos());
+        return asked.route.hasRepliedAfter(Route.earlier(asked.sentNanos, nowNanos - attemptNanos))
+                && nowNanos - asked.route.heardNanos() < maxSilenceNanos;
     }
 
     private void onFailure(ForwardedFailure reply, long nowNanos) {
@@ -500,7 +515,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
         if (asked == null || !asked.route.leader.equals(from)) {
             return Optional.empty();
         }
-        asked.route.onHeard(nowNanos);
+        asked.route.onReplied(nowNanos);
         return Optional.of(asked);
     }
 

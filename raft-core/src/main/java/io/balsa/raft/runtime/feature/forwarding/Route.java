@@ -2,13 +2,14 @@ package io.balsa.raft.runtime.feature.forwarding;
 
 import io.balsa.raft.cluster.NodeId;
 
-/** The leader of one term, as the destination of this node's commands. That leader may be this node. Consensus thread only. */
+/** The leader of one term, as the destination of this node's commands. That leader may be this node. Only the consensus thread writes. */
 final class Route {
 
     final NodeId leader;
     final long term;
 
-    private long heardNanos;
+    private volatile long heardNanos;
+    private volatile long repliedNanos;
     private long pausedUntilNanos;
     private boolean gone;
     private boolean steppedDown;
@@ -19,6 +20,7 @@ final class Route {
         this.leader = leader;
         this.term = term;
         heardNanos = nowNanos;
+        repliedNanos = nowNanos;
         pausedUntilNanos = nowNanos;
     }
 
@@ -26,6 +28,16 @@ final class Route {
     void onHeard(long nowNanos) {
         heardNanos = nowNanos;
         gone = false;
+    }
+
+    /** The peer has answered a proposal, or has reported that it holds one. */
+    void onReplied(long nowNanos) {
+        onHeard(nowNanos);
+        repliedNanos = nowNanos;
+    }
+
+    boolean hasRepliedAfter(long nanos) {
+        return repliedNanos - nanos > 0;
     }
 
     /** The peer has had a reason to be silent until now. */

@@ -1,0 +1,61 @@
+package io.balsa.raft.runtime.agent;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The limits of a node or host on the commands that its sessions queue (ADR 151). Each session keeps its own queue, and counts that
+ * queue's bytes here. Thread-safe.
+ */
+public final class SessionQueues {
+
+    /** The test for a command whose wait has no limit. */
+    public static final BooleanSupplier NEVER_LATE = () -> false;
+
+    /**
+     * Once the budget is used up, a session may still hold an equal share of it, divided by this. If 4,096 sessions get stuck one after
+     * the other, those shares add up to about the budget again.
+     */
+    private static final int RESERVE_DIVISOR = 8;
+
+    private final long maxDelayNanos;
+    private final Clock clock;
+    private final long maxBytes;
+
+    // Guarded by this.
+    private long usedBytes;
+    private int sessions; // those that hold any bytes
+
+    /** Limits the queues to a quarter of the heap, and the wait to {@code maxDelay} unless that is zero. */
+    public SessionQueues(Duration maxDelay, Clock clock) {
+        this(maxDelay, clock, Runtime.getRuntime().maxMemory() / 4);
+    }
+
+    public SessionQueues(Duration maxDelay, Clock clock, long maxBytes) {
+        maxDelayNanos = maxDelay.toNanos();
+        this.clock = clock;
+        this.maxBytes = maxBytes;
+    }
+
+    /** Returns a test of whether a command that is queued now has waited too long. */
+    public BooleanSupplier beginWait() {
+        if (maxDelayNanos == 0) {
+            return NEVER_LATE;
+        }
+        long sinceNanos = clock.nanoTime();
+        return () -> clock.nanoTime() - sinceNanos > maxDelayNanos;
+    }
+
+    /** Whether a session that holds {@code heldBytes} may queue this many more. */
+    public synchronized boolean admits(long heldBytes, long bytes) {
+        return usedBytes == 0
+                || usedBytes + bytes <= maxBytes
+                || heldBytes + bytes <= maxBytes / RESERVE_DIVISOR / sessions;
+    }
+
+    /** Records that one session's queue has grown or shrunk. */
+    public synchronized void onResized(long oldBytes, long newBytes) {
+        usedBytes += newBytes - oldBytes;
+        sessions += Long.signum(newBytes) - Long.signum(oldBytes);
+    }
+}
