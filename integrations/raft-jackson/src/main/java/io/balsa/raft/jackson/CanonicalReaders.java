@@ -61,7 +61,7 @@ final class CanonicalReaders extends ValueDeserializerModifier {
                 if (!key.startsWith(KeyWriters.JSON_MARK)) {
                     return earlier.deserializeKey(key, context);
                 }
-                String json = JacksonCodec.unescapeSurrogates(key.substring(KeyWriters.JSON_MARK.length()));
+                String json = JsonText.unescapeSurrogates(key.substring(KeyWriters.JSON_MARK.length()));
                 return KeyReaders.readJson(json, type, context);
             }
         };

@@ -96,6 +96,9 @@ final class ContainerSettings {
 
     /** Compares the fields, such as a capacity, that an application's subclass adds. */
     private static Optional<String> lostField(Object container, Object copy) {
+        if (RoundTrip.isOfJdk(container.getClass())) {
+            return Optional.empty();
+        }
         return subclassesOfJdkCollection(container).stream()
                 .filter(type -> type.isInstance(copy))
                 .flatMap(type -> Arrays.stream(type.getDeclaredFields()))
@@ -132,9 +135,10 @@ final class ContainerSettings {
 
     private static boolean overridesReplace(Map<?, ?> map) {
         try {
-            return !RoundTrip.isOfJdk(map.getClass()
-                    .getMethod("replace", Object.class, Object.class)
-                    .getDeclaringClass());
+            return map.getClass() != LinkedHashMap.class
+                    && !RoundTrip.isOfJdk(map.getClass()
+                            .getMethod("replace", Object.class, Object.class)
+                            .getDeclaringClass());
         } catch (NoSuchMethodException e) {
             throw new AssertionError("Map declares it", e);
         }

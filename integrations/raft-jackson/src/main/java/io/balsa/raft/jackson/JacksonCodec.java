@@ -8,11 +8,11 @@ import io.balsa.raft.runtime.state.ValueFormat;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
@@ -55,6 +55,12 @@ public final class JacksonCodec<T> implements Codec<T> {
         UNCHECKED
     }
 
+    /** Who configured the mappers. An application's modules and settings can change how any type is mapped. */
+    private enum Settings {
+        LIBRARY,
+        APPLICATION
+    }
+
     /** Built on first use, because it delays startup. */
     private static final class Canonical {
         static final Mappers MAPPERS = Mappers.canonical(Mappers.builder().build());
@@ -68,12 +74,17 @@ public final class JacksonCodec<T> implements Codec<T> {
 
     private static final int CHECKED_BYTES_PER_SPAN = 1 << 10;
 
-    private static final Pattern ESCAPED_BACKSLASH_OR_SURROGATE =
-            Pattern.compile("\\\\(?:\\\\|u(D[89A-F][0-9A-F]{2}))");
+    /**
+     * A larger command is validated with a decoded copy, which shares nothing with it. Validation then needs the heap for two, so a
+     * command that {@code apply} could barely decode is not committed.
+     */
+    private static final int MAX_SHARING_BYTES = 64 << 10;
 
     private final String typeName;
     private final Use use;
+    private final Mappers mappers;
     private final ObjectMapper mapper;
+    private final Shortcut shortcut;
     private final ObjectReader requestReader;
     private final ObjectReader reader;
     private final ObjectReader originalReader;
@@ -88,6 +99,11 @@ public final class JacksonCodec<T> implements Codec<T> {
     private final AtomicBoolean warnedOfFormat = new AtomicBoolean();
 
     private JacksonCodec(Mappers mappers, Type type, Use use) {
+        this(mappers, type, use, Settings.LIBRARY);
+    }
+
+    private JacksonCodec(Mappers mappers, Type type, Use use, Settings settings) {
+        this.mappers = mappers;
         this.use = use;
         mapper = mappers.current();
         JavaType resolved = mapper.constructType(type);
@@ -101,6 +117,12 @@ public final class JacksonCodec<T> implements Codec<T> {
                 withListeners(mappers.original().writerFor(resolved)).withAttribute(KeyWriters.Listener.class, format);
         snapshotWriter = mappers.snapshots().writerFor(resolved);
         stateCheck = new StateCheck(mappers, resolved, this::warnOnce);
+        shortcut = settings == Settings.LIBRARY ? Shortcut.of(mappers, resolved) : Shortcut.none(mappers);
+    }
+
+    /** The codec to which tests compare this one. */
+    Codec<T> withoutShortcut() {
+        return new JacksonCodec<>(mappers, requestReader.getValueType(), use, Settings.APPLICATION);
     }
 
     private ObjectWriter withListeners(ObjectWriter plain) {
@@ -162,8 +184,8 @@ public final class JacksonCodec<T> implements Codec<T> {
 
     private static <T> Codec<T> on(ObjectMapper mapper, Type type) {
         return Mappers.isOurs(mapper)
-                ? new JacksonCodec<>(Mappers.forValues(mapper), type, Use.VALUE)
-                : new JacksonCodec<>(new Mappers(mapper, mapper), type, Use.UNCHECKED);
+                ? new JacksonCodec<>(Mappers.forValues(mapper), type, Use.VALUE, Settings.APPLICATION)
+                : new JacksonCodec<>(new Mappers(mapper, mapper), type, Use.UNCHECKED, Settings.APPLICATION);
     }
 
     /**
@@ -196,7 +218,7 @@ public final class JacksonCodec<T> implements Codec<T> {
         if (!Mappers.isOurs(mapper)) {
             throw new IllegalArgumentException("a canonical codec needs a mapper from JacksonCodec.mapperBuilder()");
         }
-        return new JacksonCodec<>(Mappers.canonical(mapper), type.getType(), Use.CANONICAL);
+        return new JacksonCodec<>(Mappers.canonical(mapper), type.getType(), Use.CANONICAL, Settings.APPLICATION);
     }
 
     /** The settings of {@link #of(Class)}, to which you can add modules. */
@@ -275,6 +297,9 @@ public final class JacksonCodec<T> implements Codec<T> {
 
     /** Every node gets the same copy, so only lost data is refused. */
     private void checkRequest(T value, byte[] bytes) {
+        if (shortcut.survives(value, Likeness.MESSAGE)) {
+            return;
+        }
         T copy;
         try {
             copy = read(requestReader, bytes);
@@ -346,10 +371,19 @@ public final class JacksonCodec<T> implements Codec<T> {
         // Nodes of every release that has this codec must be able to decode the command.
         T command = decode(use == Use.CANONICAL ? reader() : requestReader, bytes);
         if ((use == Use.REQUEST || isForValues()) && command != null) {
-            T copy = decode(write(writer, command));
-            requireAlike(command, copy, Likeness.STORABLE, "cannot store ", warning -> {});
+            requireStorable(command, bytes.length);
         }
         return command;
+    }
+
+    private void requireStorable(T command, int sizeBytes) {
+        if (sizeBytes <= MAX_SHARING_BYTES && shortcut.survives(command, Likeness.STORABLE)) {
+            return;
+        }
+        T copy = decode(write(writer, command));
+        if (!shortcut.isAlike(command, copy, Likeness.STORABLE)) {
+            requireAlike(command, copy, Likeness.STORABLE, "cannot store ", warning -> {});
+        }
     }
 
     private void requireAlike(T value, T copy, Likeness likeness, String failure, Consumer<String> warnings) {
@@ -404,6 +438,9 @@ public final class JacksonCodec<T> implements Codec<T> {
     }
 
     private byte[] write(ObjectWriter chosen, T value) {
+        if (shortcut.isLiteral(value)) {
+            return value.toString().getBytes(StandardCharsets.US_ASCII);
+        }
         try {
             return chosen.writeValueAsBytes(value);
         } catch (JacksonException e) {
@@ -416,22 +453,14 @@ public final class JacksonCodec<T> implements Codec<T> {
         return ClosedPackages.remedy(failure, requestReader.getValueType().getRawClass());
     }
 
+    @SuppressWarnings({"unchecked", "NullAway"}) // the shape is that of T, and Jackson too reads null as null
     private T read(ObjectReader chosen, byte[] bytes) {
         try {
-            return chosen.readValue(unescapeSurrogates(Codec.utf8().decode(bytes)));
+            String json = JsonText.of(bytes);
+            Object value = shortcut.read(json);
+            return value == Shortcut.UNDECIDED ? chosen.readValue(json) : (T) value;
         } catch (StackOverflowError e) {
             throw new IllegalArgumentException("cannot decode " + typeName + ": its objects are nested too deeply", e);
         }
-    }
-
-    /** Jackson writes an unpaired surrogate in a map key as an escape, but reads it only unescaped. */
-    static String unescapeSurrogates(String json) {
-        if (json.indexOf('\\') < 0) {
-            return json;
-        }
-        return ESCAPED_BACKSLASH_OR_SURROGATE
-                .matcher(json)
-                .replaceAll(match ->
-                        match.group(1) == null ? "$0" : Character.toString(Integer.parseInt(match.group(1), 16)));
     }
 }
