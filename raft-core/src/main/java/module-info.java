@@ -58,6 +58,9 @@ module io.balsa.raft {
     exports io.balsa.raft.session to
             io.balsa.raft.remote,
             io.balsa.raft.testkit;
+    exports io.balsa.raft.table to
+            io.balsa.raft.coordination,
+            io.balsa.raft.testkit;
     exports io.balsa.raft.version to
             io.balsa.raft.remote;
 }

@@ -60,7 +60,7 @@ public interface Codec<T> {
 
     /** Strings as UTF-8. Decoding rejects malformed input. */
     static Codec<String> utf8() {
-        return of(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> {
+        return canonical(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> {
             try {
                 return StandardCharsets.UTF_8
                         .newDecoder()
@@ -74,11 +74,32 @@ public interface Codec<T> {
 
     /** Numbers as eight big-endian bytes. */
     static Codec<Long> int64() {
-        return of(number -> ByteBuffer.allocate(Long.BYTES).putLong(number).array(), bytes -> {
-            if (bytes.length != Long.BYTES) {
-                throw new IllegalArgumentException("expected 8 bytes, not " + bytes.length);
+        return canonical(
+                number -> ByteBuffer.allocate(Long.BYTES).putLong(number).array(), bytes -> {
+                    if (bytes.length != Long.BYTES) {
+                        throw new IllegalArgumentException("expected 8 bytes, not " + bytes.length);
+                    }
+                    return ByteBuffer.wrap(bytes).getLong();
+                });
+    }
+
+    /** A codec whose only encoding of a value is also its canonical form. */
+    private static <T> Codec<T> canonical(Function<T, byte[]> encoder, Function<byte[], T> decoder) {
+        return new Codec<>() {
+            @Override
+            public byte[] encode(T value) {
+                return encoder.apply(value);
             }
-            return ByteBuffer.wrap(bytes).getLong();
-        });
+
+            @Override
+            public T decode(byte[] bytes) {
+                return decoder.apply(bytes);
+            }
+
+            @Override
+            public Optional<byte[]> canonicalForm(T value) {
+                return Optional.of(encode(value));
+            }
+        };
     }
 }

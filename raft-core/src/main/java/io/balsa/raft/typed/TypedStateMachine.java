@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine that works on decoded commands and queries. Commands that do not decode are refused before they reach
- * the log. The rules of {@link StateMachine} apply.
+ * the log. The rules of {@link StateMachine} apply. Keep whatever grows in a {@link #table}, and a small value in {@link #state}.
  *
  * <pre>{@code
  * final class Counter extends TypedStateMachine<Long, Long, String, Long> {
@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, CommandValidator, QueryHandler {
 
     private final Protocol<C, R, Q, A> protocol;
+    private final DeclaredTables tables = new DeclaredTables();
     private @Nullable State<?> state;
 
     /** A state machine that uses these codecs. */
@@ -56,7 +57,7 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, Com
 
     /**
      * Declares the value that snapshots save and restore. Call it once, during construction. Commands wait while the whole
-     * value is encoded in memory, so for a large state override {@link #snapshot} and {@link #restore} instead.
+     * value is encoded in memory, so keep a collection that grows in a {@link #table} instead.
      *
      * @param initial copied through the codec, so that new and restored nodes use the same collection classes
      * @throws IllegalStateException if a state was already declared
@@ -68,6 +69,28 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, Com
         State<S> declared = new State<>(codec, codec.decode(codec.encode(initial)));
         state = declared;
         return declared;
+    }
+
+    /**
+     * Declares a table that snapshots save and restore. Commands do not wait while its rows are written. A state machine may have several
+     * tables beside its {@link #state}, and an empty one changes neither its snapshots nor its comparisons.
+     *
+     * <p>The codecs must give equal bytes for equal values on every node and thread, as {@code JacksonCodec.canonical} does. An override of
+     * {@link #restore} must call the inherited method. An override of {@link #snapshot} must always return the inherited writer, and this
+     * method calls it once to check that.
+     *
+     * @param name identifies the rows in snapshots, so it must not change: 1 to 64 ASCII letters, digits, {@code _}, {@code .} or {@code -}
+     * @throws IllegalArgumentException if the name is invalid
+     * @throws IllegalStateException if the name is taken, or the constructor has returned. Also if this class saves its own state: with
+     *     another snapshot writer, or as a {@code FileSnapshots} or {@code DurableStateMachine}
+     */
+    protected final <K extends Comparable<? super K>, V> StateTable<K, V> table(
+            String name, Codec<K> keys, Codec<V> values) {
+        RowCodec<K, V> codec = new RowCodec<>(
+                Objects.requireNonNull(name, "name"),
+                Objects.requireNonNull(keys, "keys"),
+                Objects.requireNonNull(values, "values"));
+        return tables.declare(this, codec);
     }
 
     /** The codecs, from which to create a client. */
@@ -96,21 +119,33 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, Com
 
     @Override
     public Optional<SnapshotWriter> snapshot() {
+        if (tables.isUsed()) {
+            return Optional.of(tables.snapshot(state));
+        }
         return state == null ? Optional.empty() : Optional.of(state.capture());
     }
 
-    /** The {@linkplain Codec#canonicalForm canonical form} of the declared state, as the part {@code state}. Commands wait for it. */
+    /**
+     * The {@linkplain Codec#canonicalForm canonical form} of the declared state, as the part {@code state}, and a part {@code table NAME}
+     * for each table that has rows. Commands wait only for the state. Empty if the state has no canonical form.
+     */
     @Override
     public Optional<StateContents> captureContents() throws IOException {
-        return state == null ? Optional.empty() : state.contents();
+        if (!tables.isUsed()) {
+            return state == null ? Optional.empty() : state.contents();
+        }
+        Optional<StateContents> first = state == null ? Optional.of(parts -> {}) : state.contents();
+        return first.map(tables::contentsAfter);
     }
 
     @Override
     public void restore(InputStream in) throws IOException {
-        if (state == null) {
+        if (tables.isUsed()) {
+            tables.restore(in, state);
+        } else if (state == null) {
             StateMachine.super.restore(in);
         } else {
-            state.restore(in);
+            state.restore(in::readAllBytes);
         }
     }
 
@@ -120,6 +155,12 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, Com
      * @param <S> the type of the value
      */
     public static final class State<S> {
+
+        /** Reads the encoded value from a snapshot. */
+        @FunctionalInterface
+        interface Source {
+            byte[] read() throws IOException;
+        }
 
         private final Codec<S> codec;
         private @Nullable S value;
@@ -144,8 +185,12 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, Com
             return next;
         }
 
+        byte[] encode() {
+            return codec.encode(get());
+        }
+
         private SnapshotWriter capture() {
-            byte[] bytes = codec.encode(get());
+            byte[] bytes = encode();
             return out -> out.write(bytes);
         }
 
@@ -155,12 +200,12 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, Com
         }
 
         /** The garbage collector may take the old value if the heap cannot hold both. A failed restore stops the node. */
-        private void restore(InputStream in) throws IOException {
+        void restore(Source source) throws IOException {
             SoftReference<S> old = new SoftReference<>(get());
             replaced = old;
             value = null;
             try {
-                value = decode(in.readAllBytes());
+                value = decode(source.read());
             } catch (IOException | RuntimeException e) {
                 value = old.get();
                 throw e;

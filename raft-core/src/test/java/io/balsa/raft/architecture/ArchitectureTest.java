@@ -25,6 +25,8 @@ import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.runtime.state.ValueFormat;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.util.Calendar;
@@ -76,6 +78,7 @@ final class ArchitectureTest {
             Map.entry("text", Set.of()),
             Map.entry("async", Set.of()),
             Map.entry("compact", Set.of()),
+            Map.entry("table", Set.of()),
             Map.entry("cleanup", Set.of()),
             Map.entry("event", Set.of("cluster", "text")),
             Map.entry("metrics", Set.of("cluster")),
@@ -89,7 +92,7 @@ final class ArchitectureTest {
             Map.entry("core", Set.of("cluster", "storage", "message", "identity")),
             Map.entry(
                     API, Set.of("async", "cluster", "event", "metrics", "storage", "transport", "session", "version")),
-            Map.entry("typed", Set.of("async", API)),
+            Map.entry("typed", Set.of("async", "table", "runtime", API)),
             Map.entry("imports", Set.of("cluster", "storage", "runtime", API)),
             Map.entry("assembly", Set.of("cluster", "event", "storage", "transport", API)),
             Map.entry(
@@ -314,6 +317,17 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule TYPED = importsOnlyAllowed("typed");
+
+    @ArchTest
+    static final ArchRule TYPED_SEES_ONLY_THE_SCOPE_OF_THE_RUNTIME = noClasses()
+            .that()
+            .resideInAPackage(packageOf("typed"))
+            .should()
+            .dependOnClassesThat(resideInAPackage(packageOf("runtime"))
+                    .and(not(belongToAnyOf(ApplyScope.class, ValueFormat.class))));
+
+    @ArchTest
+    static final ArchRule TABLE = importsOnlyAllowed("table");
 
     @ArchTest
     static final ArchRule METRICS = importsOnlyAllowed("metrics");

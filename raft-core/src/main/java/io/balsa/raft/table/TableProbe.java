@@ -1,0 +1,40 @@
+package io.balsa.raft.table;
+
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The testkit's access to the tables that a state machine declares in its constructor. A table that is declared under a probe refuses a
+ * row that cannot be decoded at once, even in a command.
+ */
+public final class TableProbe {
+
+    /** Receives each declared table. */
+    @FunctionalInterface
+    public interface Listener {
+
+        /** The rows are a live view of the keys and encoded values, in the order of the keys. */
+        void declared(Object stateMachine, String name, Iterable<Map.Entry<Comparable<?>, byte[]>> rows);
+    }
+
+    private static final ThreadLocal<@Nullable Listener> CURRENT = new ThreadLocal<>();
+
+    private TableProbe() {}
+
+    /** Calls the constructor, and reports the tables that this thread declares meanwhile. */
+    public static <M> M construct(Supplier<M> constructor, Listener listener) {
+        Listener outer = CURRENT.get();
+        CURRENT.set(listener);
+        try {
+            return constructor.get();
+        } finally {
+            CURRENT.set(outer);
+        }
+    }
+
+    /** This thread's listener, which is null outside the testkit. */
+    public static @Nullable Listener listener() {
+        return CURRENT.get();
+    }
+}

@@ -1,0 +1,137 @@
+package io.balsa.raft.typed;
+
+import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.FileSnapshots;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateContents;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.runtime.state.ValueFormat;
+import io.balsa.raft.table.RowTree;
+import io.balsa.raft.table.TableProbe;
+import io.balsa.raft.typed.TypedStateMachine.State;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The tables of one state machine, which are captured and restored together. After construction, only the apply thread uses it. */
+final class DeclaredTables {
+
+    private static final SnapshotWriter TRIAL_WRITER = out -> {
+        throw new IOException("the state machine was captured during its construction");
+    };
+
+    private final SortedMap<String, TableRows<?, ?>> byName = new TreeMap<>();
+    private boolean onTrial;
+
+    <K extends Comparable<? super K>, V> StateTable<K, V> declare(StateMachine machine, RowCodec<K, V> codec) {
+        String name = codec.table();
+        if (!name.matches("[A-Za-z0-9_.-]{1,64}")) {
+            throw new IllegalArgumentException(
+                    "a table's name must be 1 to 64 ASCII letters, digits, '_', '.' or '-', not \"" + name + "\"");
+        } else if (!isUnderConstruction(machine)) {
+            throw new IllegalStateException("table " + name + " is declared after construction, so a restore would"
+                    + " not know it; declare it in a field initializer or the constructor");
+        } else if (byName.containsKey(name)) {
+            throw new IllegalStateException("table " + name + " is already declared");
+        }
+        requireInheritedSnapshots(machine, name);
+        RowTree<K, byte[]> tree = new RowTree<>();
+        byName.put(name, new TableRows<>(codec, tree));
+        TableProbe.Listener testkit = TableProbe.listener();
+        if (testkit != null) {
+            testkit.declared(machine, name, tree.rows(null, (key, row) -> Map.entry(key, RowCodec.encodedValue(row))));
+        }
+        return new StateTable<>(codec, tree, testkit != null);
+    }
+
+    /** A superclass is not notified when construction ends, and a flag set on first use would miss the methods that a subclass overrides. */
+    private static boolean isUnderConstruction(StateMachine machine) {
+        String type = machine.getClass().getName();
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(type)
+                        && frame.getMethodName().equals("<init>")));
+    }
+
+    /** Calls {@code snapshot} to see whether it returns the inherited writer, which reflection could not show. */
+    @SuppressWarnings("ReferenceEquality") // only this very writer proves it
+    private void requireInheritedSnapshots(StateMachine machine, String name) {
+        if (machine instanceof FileSnapshots || machine instanceof DurableStateMachine) {
+            throw savesItself(machine, name, null);
+        }
+        boolean inherited;
+        onTrial = true;
+        try (SnapshotWriter writer = machine.snapshot().orElse(null)) {
+            inherited = writer == TRIAL_WRITER;
+        } catch (RuntimeException e) {
+            throw savesItself(machine, name, e);
+        } finally {
+            onTrial = false;
+        }
+        if (!inherited) {
+            throw savesItself(machine, name, null);
+        }
+    }
+
+    private static IllegalStateException savesItself(StateMachine machine, String name, @Nullable Throwable cause) {
+        return new IllegalStateException(
+                machine.getClass().getName() + " saves its own state, which would leave out table " + name
+                        + "; an override of snapshot() must return super.snapshot(), also during construction, and"
+                        + " the class must not implement FileSnapshots or DurableStateMachine",
+                cause);
+    }
+
+    /** Whether snapshots, restores and comparisons must go through this object. */
+    boolean isUsed() {
+        return onTrial || !byName.isEmpty();
+    }
+
+    SnapshotWriter snapshot(@Nullable State<?> state) {
+        return onTrial ? TRIAL_WRITER : TableSnapshot.writer(state == null ? null : state.encode(), capture());
+    }
+
+    /** Adds one part for each table to the contents of the state. */
+    StateContents contentsAfter(StateContents state) {
+        List<TableRows<?, ?>> tables = capture();
+        ValueFormat format = ApplyScope.valueFormat();
+        return parts -> {
+            state.writeTo(parts);
+            int outerLevel = ApplyScope.libraryLevel();
+            ValueFormat outerFormat = ApplyScope.valueFormat();
+            ApplyScope.enter(ApplyScope.OUTSIDE, format); // the rows are in their group's format (ADR 96)
+            try {
+                for (TableRows<?, ?> table : tables) {
+                    var out = new DataOutputStream(new BufferedOutputStream(parts.apply("table " + table.name())));
+                    table.writeCompared(out);
+                    out.flush();
+                }
+            } finally {
+                ApplyScope.enter(outerLevel, outerFormat);
+            }
+        };
+    }
+
+    /** Leaves out empty tables, so that declaring one changes neither snapshots nor comparisons. */
+    private List<TableRows<?, ?>> capture() {
+        List<TableRows<?, ?>> captured = new ArrayList<>();
+        for (TableRows<?, ?> table : byName.values()) {
+            if (table.tree().size() > 0) {
+                captured.add(table.capture());
+            }
+        }
+        return captured;
+    }
+
+    /** Clears the tables first, so that the heap never holds two sets of rows. */
+    void restore(InputStream in, @Nullable State<?> state) throws IOException {
+        byName.values().forEach(table -> table.tree().clear());
+        TableSnapshot.restore(in, state, byName);
+    }
+}

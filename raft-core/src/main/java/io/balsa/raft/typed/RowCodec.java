@@ -1,0 +1,100 @@
+package io.balsa.raft.typed;
+
+import java.util.Arrays;
+import java.util.Objects;
+
+/**
+ * Converts and checks the rows of one table. Thread-safe.
+ *
+ * <p>In memory, a row is its encoded value and one more byte, which says whether the row is known to be restorable. Snapshots therefore
+ * decode each row only once. That byte is set without a lock, because a thread that misses it only checks again. The application's codec
+ * never sees this array, so even one that passes arrays through cannot change a captured row.
+ */
+record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys, Codec<V> values) {
+
+    private static final byte CHECKED = 1;
+    private static final int MAX_SHOWN_KEY_CHARS = 100;
+
+    byte[] row(V value) {
+        return unchecked(values.encode(value));
+    }
+
+    /** The row for a value from a snapshot. It is decoded now, so that a build that cannot read it stops at its first node. */
+    byte[] restoredRow(K key, byte[] encoded) {
+        byte[] row = unchecked(encoded);
+        decode(key, encoded);
+        row[encoded.length] = CHECKED;
+        return row;
+    }
+
+    private static byte[] unchecked(byte[] encoded) {
+        return Arrays.copyOf(encoded, encoded.length + 1);
+    }
+
+    /** The length of the encoded value, with which the row starts. */
+    static int valueLength(byte[] row) {
+        return row.length - 1;
+    }
+
+    static byte[] encodedValue(byte[] row) {
+        return Arrays.copyOf(row, valueLength(row));
+    }
+
+    V value(K key, byte[] row) {
+        return decode(key, encodedValue(row));
+    }
+
+    private V decode(K key, byte[] encoded) {
+        try {
+            return Objects.requireNonNull(values.decode(encoded), "the codec returned null");
+        } catch (RuntimeException e) {
+            throw refusal(key, "a value that cannot be decoded", e);
+        }
+    }
+
+    K key(byte[] encoded) {
+        return Objects.requireNonNull(keys.decode(encoded), "the codec returned a null key");
+    }
+
+    /** The key as a restored node would hold it. If the codec loses it, the original stays, because the copy may be another row's key. */
+    K copyIfPossible(K key) {
+        try {
+            return copy(key);
+        } catch (RuntimeException reportedByCheck) {
+            return key;
+        }
+    }
+
+    private K copy(K key) {
+        K copy = key(keys.encode(key));
+        if (copy.compareTo(key) != 0) {
+            throw new IllegalArgumentException("it is decoded as " + shown(copy));
+        }
+        return copy;
+    }
+
+    /** Throws {@link IllegalArgumentException} unless a restore can read this row. */
+    void check(K key, byte[] row) {
+        if (row[valueLength(row)] == CHECKED) {
+            return;
+        }
+        try {
+            copy(key);
+        } catch (RuntimeException e) {
+            throw refusal(key, "a key that its codec does not give back", e);
+        }
+        value(key, row);
+        row[valueLength(row)] = CHECKED;
+    }
+
+    private IllegalArgumentException refusal(K key, String fault, RuntimeException cause) {
+        String reason = Objects.requireNonNullElseGet(cause.getMessage(), cause::toString);
+        return new IllegalArgumentException(
+                "row " + shown(key) + " of table " + table + " has " + fault + ": " + reason, cause);
+    }
+
+    static String shown(Object key) {
+        String text = key.toString();
+        return text.length() <= MAX_SHOWN_KEY_CHARS ? text : text.substring(0, MAX_SHOWN_KEY_CHARS) + "...";
+    }
+}

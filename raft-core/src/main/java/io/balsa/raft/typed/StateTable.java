@@ -1,0 +1,94 @@
+package io.balsa.raft.typed;
+
+import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.table.RowTree;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Sorted rows of a replicated state, which a snapshot captures in constant time. {@link TypedStateMachine#table} declares one. Apply
+ * thread only.
+ *
+ * <p>Values are stored encoded, so each read decodes a copy. To change a row, {@link #put} it again. Keys must be immutable, and two keys
+ * are the same if {@code compareTo} says so. Neither may be null.
+ *
+ * <p>A change takes effect at once. A command that fails afterwards does not undo it, so check first and write last.
+ *
+ * @param <K> keys, in their natural order
+ * @param <V> values
+ */
+public final class StateTable<K extends Comparable<? super K>, V> implements Iterable<Map.Entry<K, V>> {
+
+    private final RowCodec<K, V> codec;
+    private final RowTree<K, byte[]> rows;
+    private final boolean inTestkit;
+
+    StateTable(RowCodec<K, V> codec, RowTree<K, byte[]> rows, boolean inTestkit) {
+        this.codec = codec;
+        this.rows = rows;
+        this.inTestkit = inTestkit;
+    }
+
+    /**
+     * A copy of this key's value, or empty if the table has no such row.
+     *
+     * @throws IllegalArgumentException if the codec cannot decode the value
+     */
+    public Optional<V> get(K key) {
+        byte[] row = rows.get(Objects.requireNonNull(key, "key"));
+        return row == null ? Optional.empty() : Optional.of(codec.value(key, row));
+    }
+
+    /** Whether the table has a row with this key. It decodes nothing. */
+    public boolean contains(K key) {
+        return rows.get(Objects.requireNonNull(key, "key")) != null;
+    }
+
+    /**
+     * Adds or replaces a row. Later changes to {@code value} do not affect it. If the value cannot be encoded, the codec's exception
+     * propagates, and the table is unchanged.
+     *
+     * @return whether the key is new
+     * @throws IllegalArgumentException if a restore could not read the row, because its value does not decode or its codec does not give
+     *     the key back. It is thrown only outside a node's commands and in the testkit, because it would stop every node. A node stores
+     *     the row, and its snapshots fail until a command replaces or removes it
+     */
+    public boolean put(K key, V value) {
+        K stored = contains(key) ? key : codec.copyIfPossible(key);
+        byte[] row = codec.row(Objects.requireNonNull(value, "value"));
+        if (inTestkit || ApplyScope.libraryLevel() == ApplyScope.OUTSIDE) {
+            codec.check(stored, row);
+        }
+        return rows.put(stored, row);
+    }
+
+    /** Removes a row, and returns whether it existed. It decodes nothing. */
+    public boolean remove(K key) {
+        return rows.remove(Objects.requireNonNull(key, "key"));
+    }
+
+    /** The number of rows, in constant time. */
+    public long size() {
+        return rows.size();
+    }
+
+    /** Iterates over all rows, as {@link #from} does. */
+    @Override
+    public Iterator<Map.Entry<K, V>> iterator() {
+        return rows.rows(null, this::entry).iterator();
+    }
+
+    /**
+     * The rows whose keys are at least {@code first}, in ascending order. Each is decoded when it is reached. The entries and iterators
+     * are read-only, but a loop may call {@link #put} and {@link #remove}: it continues behind the key that it saw last.
+     */
+    public Iterable<Map.Entry<K, V>> from(K first) {
+        return rows.rows(Objects.requireNonNull(first, "first"), this::entry);
+    }
+
+    private Map.Entry<K, V> entry(K key, byte[] row) {
+        return Map.entry(key, codec.value(key, row));
+    }
+}

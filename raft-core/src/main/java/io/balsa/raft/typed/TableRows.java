@@ -1,0 +1,81 @@
+package io.balsa.raft.typed;
+
+import io.balsa.raft.table.RowTree;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.util.Map;
+
+/** The rows of one table in a snapshot or a comparison: their number, then each key and value with its length. */
+record TableRows<K extends Comparable<? super K>, V>(RowCodec<K, V> codec, RowTree<K, byte[]> tree) {
+
+    String name() {
+        return codec.table();
+    }
+
+    /** The current rows, which another thread may write. */
+    TableRows<K, V> capture() {
+        return new TableRows<>(codec, tree.capture());
+    }
+
+    /** Fails for a row that {@link #restore} would refuse, so that the node keeps its log. */
+    void writeSnapshot(DataOutputStream out) throws IOException {
+        out.writeLong(tree.size());
+        for (Map.Entry<K, byte[]> row : tree.rows(null, Map::entry)) {
+            try {
+                codec.check(row.getKey(), row.getValue());
+            } catch (IllegalArgumentException e) {
+                throw new IOException(e.getMessage() + "; correct the codec, or remove the row with a command", e);
+            }
+            writeBytes(out, codec.keys().encode(row.getKey()));
+            int length = RowCodec.valueLength(row.getValue());
+            out.writeInt(length);
+            out.write(row.getValue(), 0, length);
+        }
+    }
+
+    /** Encodes each value again, because replicas may have stored it with different builds of the application. */
+    void writeCompared(DataOutputStream out) throws IOException {
+        out.writeLong(tree.size());
+        for (Map.Entry<K, byte[]> row : tree.rows(null, Map::entry)) {
+            writeBytes(out, codec.keys().encode(row.getKey()));
+            writeBytes(out, codec.values().encode(codec.value(row.getKey(), row.getValue())));
+        }
+    }
+
+    void restore(DataInputStream in) throws IOException {
+        long count = in.readLong();
+        if (count <= 0 || tree.size() > 0) {
+            throw new IOException("the snapshot is corrupt: table " + name() + " is empty or listed twice");
+        }
+        try {
+            for (long left = count; left > 0; left--) {
+                K key = codec.key(readBytes(in));
+                if (!tree.put(key, codec.restoredRow(key, readBytes(in)))) {
+                    throw new IllegalArgumentException("this build reads two of its keys as " + RowCodec.shown(key));
+                }
+            }
+        } catch (RuntimeException e) {
+            throw new IOException("cannot restore table " + name() + " from the snapshot: " + e.getMessage(), e);
+        }
+    }
+
+    static void writeBytes(DataOutputStream out, byte[] bytes) throws IOException {
+        out.writeInt(bytes.length);
+        out.write(bytes);
+    }
+
+    /** Allocates only as bytes arrive, so a corrupt length cannot exceed what the snapshot holds. */
+    static byte[] readBytes(DataInputStream in) throws IOException {
+        int length = in.readInt();
+        if (length < 0) {
+            throw new IOException("the snapshot is corrupt: a length is " + length);
+        }
+        byte[] bytes = in.readNBytes(length);
+        if (bytes.length < length) {
+            throw new EOFException();
+        }
+        return bytes;
+    }
+}
