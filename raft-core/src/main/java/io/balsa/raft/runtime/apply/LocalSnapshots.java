@@ -32,6 +32,7 @@ public final class LocalSnapshots {
     private final SnapshotAgent writer;
     private final SnapshotPublisher publisher;
     private final Completer completer;
+    private final SlowCaptures slowCaptures = new SlowCaptures();
     private final Waiters<Void> idle = new Waiters<>();
     private BooleanSupplier isShared = () -> false;
     private Runnable onTaken = () -> {};
@@ -202,11 +203,13 @@ public final class LocalSnapshots {
     }
 
     private Optional<SnapshotWriter> capture() {
+        long startNanos = trigger.clock().nanoTime();
         ApplyScope.enter(ApplyScope.SNAPSHOT, library.group().valueFormat());
         try {
             Optional<SnapshotWriter> view = StateSnapshots.capture(
                             stateMachine, library.group().levels())
                     .map(ScopedSnapshot::of);
+            slowCaptures.record(trigger.clock().nanoTime() - startNanos, publisher.log());
             return isShared.getAsBoolean() ? view.map(StatelessSnapshot::new) : view;
         } finally {
             ApplyScope.leave();

@@ -79,6 +79,10 @@ public final class SnapshotTrigger {
         change(config);
     }
 
+    Clock clock() {
+        return clock;
+    }
+
     /** Changes the three thresholds. The entries applied since the last snapshot count towards the new thresholds. */
     void change(SnapshotConfig next) {
         config = next;
