@@ -31,6 +31,7 @@ module io.balsa.raft {
     exports io.balsa.raft.runtime to
             io.balsa.raft.testkit;
     exports io.balsa.raft.runtime.agent to
+            io.balsa.raft.remote,
             io.balsa.raft.testkit;
     exports io.balsa.raft.runtime.feature.watch to
             io.balsa.raft.remote;

@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  * {@link ProposalRefusedException.Reason#OVERLOADED}. So are commands that would have to wait for one whose retries have run
  * out: {@linkplain #resolve resolve} or {@linkplain #abandon abandon} that one.
  *
- * <p>If the channel calls a node of this process on the same thread, that node's limits apply too. All sessions of the node or its host
+ * <p>If the channel calls a node or a remote client on the same thread, two more limits apply. All sessions of that node, host or client
  * share a quarter of the heap for their queues; beyond that, each session keeps a small share. A queued command that has not started within
  * {@link RaftConfig#maxQueueDelay} is refused as {@code OVERLOADED}; the session checks that time at each proposal and each reply. While
  * commands are queued, the session also stops retrying a command that the node still refuses as {@code OVERLOADED} after that time.

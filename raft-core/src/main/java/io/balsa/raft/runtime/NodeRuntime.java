@@ -532,6 +532,11 @@ public final class NodeRuntime
     }
 
     @Override
+    public Duration maxQueueDelay() {
+        return parts.config().maxQueueDelay();
+    }
+
+    @Override
     public int maxCommandBytes() {
         return parts.config().maxCommandBytes();
     }

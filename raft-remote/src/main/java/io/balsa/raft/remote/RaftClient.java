@@ -8,6 +8,7 @@ import io.balsa.raft.remote.client.ClientSettings;
 import io.balsa.raft.remote.client.HttpEnvironment;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.EndpointAddress;
+import io.balsa.raft.runtime.agent.SessionQueues;
 import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.transport.http.Tls;
 import io.balsa.raft.typed.Protocol;
@@ -89,6 +90,10 @@ public final class RaftClient implements AutoCloseable {
     /** The seeds and the endpoints discovered so far. */
     public List<URI> endpoints() {
         return core.endpoints();
+    }
+
+    SessionQueues sessionQueues() {
+        return environment.sessionQueues();
     }
 
     synchronized AdminClient admin(int group) {

@@ -42,6 +42,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -147,6 +148,7 @@ public final class RaftEndpoint implements AutoCloseable {
     public static final class Builder {
 
         private final Groups groups;
+        private final Duration maxQueueDelay;
         private final int maxCommandBytes; // 0 if unknown
         private final List<Route> extraRoutes = new ArrayList<>();
         private Optional<RaftHost> host = Optional.empty();
@@ -171,6 +173,7 @@ public final class RaftEndpoint implements AutoCloseable {
             JacksonAnnotations.reportIfTooOld();
             this.groups = groups;
             maxCommandBytes = limit.map(CommandLimit::maxCommandBytes).orElse(0);
+            maxQueueDelay = limit.map(CommandLimit::maxQueueDelay).orElse(Duration.ZERO);
         }
 
         /** The {@code host:port} to bind. The default is a free port on 127.0.0.1. */
@@ -333,7 +336,7 @@ public final class RaftEndpoint implements AutoCloseable {
 
         private List<Route> routes(LiveApi live, WatchDispatcher watches) {
             List<Route> routes = new ArrayList<>();
-            routes.add(BatchRoute.of(new Dispatcher(groups, queries, limits), limits, maxLargeBytes()));
+            routes.add(BatchRoute.of(new Dispatcher(groups, queries, limits), limits, maxLargeBytes(), maxQueueDelay));
             routes.add(WatchRoute.of(watches, limits));
             routes.add(new Route("GET", "/groups", AdminApi.INSPECT, 0, this::listGroups, Route.Scope.ANY_GROUPS));
             host.ifPresent(served -> routes.addAll(hostRoutes(served, live)));

@@ -15,6 +15,7 @@ import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.runtime.request.Completion;
+import io.balsa.raft.runtime.request.WrappedCalls;
 import io.balsa.raft.typed.FollowUp;
 import io.balsa.raft.typed.ServiceChannel;
 import java.time.Duration;
@@ -161,7 +162,10 @@ public final class RemoteGroup implements ServiceChannel {
      * or a restart. Each call finds the leader and appends at most once.
      */
     public SessionChannel sessions() {
-        return request -> deliver(core.send(Item.session(id, request.clone()), completion.forCaller()));
+        return request -> {
+            WrappedCalls.onSessionRequest(client.sessionQueues());
+            return deliver(core.send(Item.session(id, request.clone()), completion.forCaller()));
+        };
     }
 
     /** A new, blocking admin client for the endpoints known now, with this client's credentials and timeout. */

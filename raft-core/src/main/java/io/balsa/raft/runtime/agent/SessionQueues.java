@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * The limits of a node or host on the commands that its sessions queue (ADR 151). Each session keeps its own queue, and counts that
+ * The limits of a node, host or remote client on the commands that its sessions queue (ADR 151). Each session keeps its own queue, and counts that
  * queue's bytes here. Thread-safe.
  */
 public final class SessionQueues {
@@ -18,9 +18,9 @@ public final class SessionQueues {
      */
     private static final int RESERVE_DIVISOR = 8;
 
-    private final long maxDelayNanos;
     private final Clock clock;
     private final long maxBytes;
+    private volatile long maxDelayNanos;
 
     // Guarded by this.
     private long usedBytes;
@@ -37,13 +37,19 @@ public final class SessionQueues {
         this.maxBytes = maxBytes;
     }
 
+    /** Sets the limit for later waits. A remote client learns it from its endpoints. */
+    public void setMaxDelayNanos(long nanos) {
+        maxDelayNanos = nanos;
+    }
+
     /** Returns a test of whether a command that is queued now has waited too long. */
     public BooleanSupplier beginWait() {
-        if (maxDelayNanos == 0) {
+        long limitNanos = maxDelayNanos;
+        if (limitNanos == 0) {
             return NEVER_LATE;
         }
         long sinceNanos = clock.nanoTime();
-        return () -> clock.nanoTime() - sinceNanos > maxDelayNanos;
+        return () -> clock.nanoTime() - sinceNanos > limitNanos;
     }
 
     /** Whether a session that holds {@code heldBytes} may queue this many more. */

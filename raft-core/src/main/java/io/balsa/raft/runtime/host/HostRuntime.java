@@ -26,6 +26,7 @@ import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.runtime.telemetry.CommandLimit;
 import io.balsa.raft.runtime.telemetry.Durations;
 import io.balsa.raft.transport.TransportException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -365,6 +366,11 @@ public final class HostRuntime implements RaftHost, CommandLimit, Durations.Sour
     public NodeIdentity identity() {
         NodeRuntime.onIdentityOf(this);
         return identity;
+    }
+
+    @Override
+    public Duration maxQueueDelay() {
+        return parts.config().maxQueueDelay();
     }
 
     @Override

@@ -1,8 +1,13 @@
 package io.balsa.raft.runtime.telemetry;
 
-/** A node or host, as the endpoint that sizes its uploads sees it. */
+import java.time.Duration;
+
+/** The limits on commands that an endpoint takes from its node or host. */
 public interface CommandLimit {
 
     /** The {@link io.balsa.raft.RaftConfig#maxCommandBytes} in use. */
     int maxCommandBytes();
+
+    /** The {@link io.balsa.raft.RaftConfig#maxQueueDelay} in use. */
+    Duration maxQueueDelay();
 }

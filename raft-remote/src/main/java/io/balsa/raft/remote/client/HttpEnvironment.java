@@ -6,11 +6,13 @@ import io.balsa.raft.remote.protocol.LargeCommands;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.ReplyDecoder;
 import io.balsa.raft.remote.protocol.WatchBatch;
+import io.balsa.raft.runtime.agent.SessionQueues;
 import io.balsa.raft.runtime.request.Patience;
 import java.io.EOFException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +26,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import org.eclipse.jetty.client.ByteBufferRequestContent;
@@ -49,6 +52,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     public static final String TOKEN_EXPOSED =
             "the token would be sent unencrypted; use TLS or choose plaintext explicitly";
 
+    private static final Pattern MILLIS = Pattern.compile("[0-9]{1,18}");
     private static final int MAX_ERROR_BYTES = 4096;
     private static final int MAX_RESOURCES = 256;
     private static final int WRITE_BYTES = 64 << 10;
@@ -65,6 +69,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     private final Optional<String> token;
     private final Predicate<URI> permitted;
     private final long requestNanos;
+    private final SessionQueues sessionQueues = new SessionQueues(Duration.ZERO, System::nanoTime);
     private volatile @Nullable Thread thread;
     private volatile @Nullable Thread callbackThread;
     private final AtomicReference<@Nullable Thread> borrowedThread = new AtomicReference<>();
@@ -107,6 +112,11 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         created.setDaemon(true);
         callbackThread = created;
         return created;
+    }
+
+    /** The limits of the application's own sessions, with the {@code maxQueueDelay} of the endpoint that has last replied. */
+    public SessionQueues sessionQueues() {
+        return sessionQueues;
     }
 
     /** Whether the caller is a thread that closing waits for. */
@@ -249,7 +259,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         }
     }
 
-    private static final class Attempt implements Response.Listener {
+    private final class Attempt implements Response.Listener {
         private final Exchange exchange;
         private final ReplyDecoder decoder = new ReplyDecoder();
         private final Consumer<List<Reply>> onReplies;
@@ -272,6 +282,10 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
             status = response.getStatus();
             if (!hasReplies(response)) {
                 error = ByteBuffer.allocate(MAX_ERROR_BYTES);
+            } else if (exchange == Exchange.BATCH) {
+                String millis = response.getHeaders().get(Batch.MAX_QUEUE_DELAY_HEADER);
+                boolean isStated = millis != null && MILLIS.matcher(millis).matches();
+                sessionQueues.setMaxDelayNanos(isStated ? TimeUnit.MILLISECONDS.toNanos(Long.parseLong(millis)) : 0);
             }
         }
 

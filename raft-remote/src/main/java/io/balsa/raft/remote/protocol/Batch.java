@@ -27,6 +27,9 @@ public record Batch(String cluster, int waitMillis, int directoryChecksum, List<
     /** For how many milliseconds the client's oldest command for the batch's groups has waited. It accompanies {@link #PATIENCE_HEADER}. */
     public static final String WAITED_HEADER = "Balsa-Waited";
 
+    /** In a response, the node's {@code maxQueueDelay} in milliseconds, if it has one. */
+    public static final String MAX_QUEUE_DELAY_HEADER = "Balsa-Max-Queue-Delay";
+
     public static final int MAX_ITEMS = 1024;
 
     /** How many items a client puts into a batch, which leaves a place for the {@link HistoryTrailer}. */

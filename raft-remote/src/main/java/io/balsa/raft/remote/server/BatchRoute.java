@@ -13,6 +13,7 @@ import io.balsa.raft.remote.protocol.TakesLargeBatches;
 import io.balsa.raft.runtime.request.Patience;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,12 +46,17 @@ public final class BatchRoute {
      * Creates the route.
      *
      * @param maxLargeBytes the limit for a batch that states its length, if that is above the ordinary one
+     * @param maxQueueDelay the node's setting, which the clients' sessions obey too
      */
-    public static Route of(Dispatcher dispatcher, Limits limits, int maxLargeBytes) {
+    public static Route of(Dispatcher dispatcher, Limits limits, int maxLargeBytes, Duration maxQueueDelay) {
         // Hundreds of threads that validate at once would starve the consensus thread.
         Semaphore cores = new Semaphore(Math.max(2, Runtime.getRuntime().availableProcessors() / 2), true);
         RouteShares shares = new RouteShares(limits);
-        Route.Handler handler = request -> handle(dispatcher, cores, shares, request);
+        String delayMillis = Long.toString(Math.max(1, maxQueueDelay.toMillis()));
+        Route.Handler handler = request -> {
+            Response response = handle(dispatcher, cores, shares, request);
+            return maxQueueDelay.isZero() ? response : response.with(Batch.MAX_QUEUE_DELAY_HEADER, delayMillis);
+        };
         return new Route(
                 "POST",
                 Batch.PATH,
