@@ -33,6 +33,7 @@ import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.World;
 import io.balsa.raft.testkit.world.WorldScheduler;
 import io.balsa.raft.transport.Transport;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -42,7 +43,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
-/** Three equal nodes or hosts with default settings and no faults, in virtual time. A fourth waits to be added. */
+/** Three equal nodes or hosts with the settings that the manual advises, and no faults, in virtual time. A fourth waits to be added. */
 final class Cluster {
 
     static final String NAME = "healthy";
@@ -71,6 +72,8 @@ final class Cluster {
         world = new World(Draws.stream(workload.seed(), "ties"), Optional.empty());
         config = RaftConfig.builder()
                 .forwardProposals(workload.route().forwards())
+                .maxQueueDelay(Duration.ofNanos(
+                        workload.callers() == Workload.Callers.WITH_DEADLINES ? Workload.DEADLINE_NANOS / 3 : 0))
                 .build();
         syncNanos = draws.logUniform(MILLI / 10, 5 * MILLI);
         long delayNanos = draws.logUniform(MILLI / 20, 2 * MILLI);

@@ -19,16 +19,22 @@ class CostlyMachine implements StateMachine {
     /** Shorter times add up first, because each sleep costs the simulator two thread switches. */
     private static final long MIN_SLEEP_NANOS = Workload.MILLI;
 
+    /** If commits grow, a command itself takes only its cost divided by this. */
+    private static final int DEFERRING_DIVISOR = 20;
+
     private final Cluster cluster;
     private final Cluster.Server server;
     private final int group;
+    private final boolean defersWork;
     private int level = 1;
+    private long deferredNanos;
     private long owedNanos;
 
     private CostlyMachine(Cluster cluster, Cluster.Server server, int group) {
         this.cluster = cluster;
         this.server = server;
         this.group = group;
+        defersWork = group == Cluster.MAIN_GROUP && cluster.workload.hasGrowingCommits();
     }
 
     static CostlyMachine of(Cluster cluster, Cluster.Server server, int group) {
@@ -49,10 +55,12 @@ class CostlyMachine implements StateMachine {
             Request request = cluster.requests.get(command.buffer().getInt());
             request.level = request.level == 0 ? level : request.level;
             int factor = group == Cluster.MAIN_GROUP ? cluster.workload.leaderFactor() : 1;
-            spend(
-                    factor == 1 || server.node(group).status().isLeader()
-                            ? request.costNanos
-                            : request.costNanos / factor);
+            long nanos = factor == 1 || server.node(group).status().isLeader()
+                    ? request.costNanos
+                    : request.costNanos / factor;
+            long nowNanos = defersWork && nanos <= cluster.workload.commandNanos() ? nanos / DEFERRING_DIVISOR : nanos;
+            deferredNanos += nanos - nowNanos;
+            spend(nowNanos);
         }
         return new byte[0];
     }
@@ -67,7 +75,8 @@ class CostlyMachine implements StateMachine {
     }
 
     final void spendCommit() {
-        spend(cluster.workload.commitNanosAt(cluster.nowNanos()));
+        spend(cluster.workload.commitNanosAt(cluster.nowNanos()) + deferredNanos);
+        deferredNanos = 0;
     }
 
     @Override

@@ -30,6 +30,16 @@ final class HealthyRun {
          */
         LATENCY,
         /**
+         * A read waits for the leader's window, and not for the queue before it, even if commits grow with their transactions. This holds
+         * for commands of equal cost, because the leader cannot foresee others. Remote clients begin with cheap commands.
+         */
+        READS,
+        /**
+         * At twice the capacity, callers with deadlines get 80% of the capacity in time, and no refused command is applied. A plain queue
+         * would serve none of them, so this rule replaces {@link #FAILURES} and {@link #LATENCY}.
+         */
+        DEADLINES,
+        /**
          * An activation or the leader's removal takes effect after the commands that were proposed before it. This cannot hold for
          * a command that has not reached the leader, such as one that waits in a remote client.
          */
@@ -54,6 +64,9 @@ final class HealthyRun {
      * the leader, again on the follower that has forwarded it, and once more while the leader learns of a new cost.
      */
     private static final int MISSED_TURNS = 3;
+
+    /** A leader may append this many commands before it knows their cost. */
+    private static final int BURST_COMMANDS = 128;
 
     private static final long FORWARDING_NANOS = 50 * MILLI;
     private static final long SUFFERING_NANOS = 2 * SECOND;
@@ -115,18 +128,12 @@ final class HealthyRun {
     }
 
     private void judge(PlainQueue plain) {
-        for (Request request : cluster.requests) {
-            long plainNanos = plain.nanosOf(request);
-            long nanos = (request.hasEnded() ? request.endedNanos : cluster.nowNanos()) - request.sentNanos;
-            long elections = unaskedElectionsDuring(request, nanos);
-            if (request.failure != null && !mayFail(request, (1 + elections) * plainNanos)) {
-                report(Rule.FAILURES, request + " failed after " + against(nanos, plainNanos) + ": " + request.failure);
-            }
-            long overNanos = nanos - allowanceNanos(plain);
-            if (overNanos > 2 * plainNanos && overNanos > (2 + elections) * plain.longestNanosDuring(request, nanos)) {
-                report(Rule.LATENCY, request + " took " + against(nanos, plainNanos));
-            }
+        if (workload.callers() == Workload.Callers.WITH_DEADLINES) {
+            judgeDeadlines();
+        } else {
+            judgeRequests(plain);
         }
+        judgeReads(plain);
         judgeOrder();
         judgeElections();
         long silenceNanos = cluster.config.silenceThreshold().toNanos();
@@ -135,15 +142,45 @@ final class HealthyRun {
         }
     }
 
-    /**
-     * The one election that {@link Rule#ELECTIONS} allows can cost a request the plain queue's time again. A slow leader appends its queue
-     * before it transfers, and its successor must apply those commands before the next ones of the same callers.
-     */
-    private long unaskedElectionsDuring(Request request, long nanos) {
-        return termStartsNanos.stream()
-                .skip(askedElections())
-                .filter(start -> start >= request.sentNanos && start <= request.sentNanos + nanos)
-                .count();
+    private void judgeRequests(PlainQueue plain) {
+        for (Request request : cluster.requests) {
+            long plainNanos = plain.nanosOf(request);
+            long nanos = (request.hasEnded() ? request.endedNanos : cluster.nowNanos()) - request.sentNanos;
+            if (request.failure != null && !mayFail(request, plainNanos)) {
+                report(Rule.FAILURES, request + " failed after " + against(nanos, plainNanos) + ": " + request.failure);
+            }
+            long overNanos = nanos - allowanceNanos(plain);
+            if (overNanos > 2 * plainNanos && overNanos > 2 * plain.longestNanosDuring(request, nanos)) {
+                report(Rule.LATENCY, request + " took " + against(nanos, plainNanos));
+            }
+        }
+    }
+
+    /** Only the second half of the run counts, because an unlimited queue needs some time to make every command late. */
+    private void judgeDeadlines() {
+        long halfNanos = workload.durationNanos() / 2;
+        long usefulNanos = 0;
+        for (Request request : cluster.requests) {
+            if (request.failure == null && request.endedNanos >= halfNanos && request.endedNanos < 2 * halfNanos) {
+                usefulNanos += request.costNanos;
+            } else if (request.failure instanceof ProposalRefusedException && request.level != 0) {
+                report(Rule.DEADLINES, request + " was applied despite " + request.failure);
+            }
+        }
+        if (usefulNanos < 0.8 * halfNanos) {
+            report(Rule.DEADLINES, 100 * usefulNanos / halfNanos + "% of the capacity reached its callers in time");
+        }
+    }
+
+    private void judgeReads(PlainQueue plain) {
+        long limitNanos = allowanceNanos(plain)
+                + MISSED_TURNS * workload.commitNanos()
+                + BURST_COMMANDS * workload.nanosPerCommand();
+        boolean isForeseeable =
+                workload.cost() == Workload.Cost.CONSTANT && !workload.route().isRemote();
+        if (isForeseeable && traffic.slowestCheapReadNanos() > limitNanos) {
+            report(Rule.READS, "a read took " + traffic.slowestCheapReadNanos() / MILLI + " ms");
+        }
     }
 
     private int askedElections() {

@@ -29,7 +29,7 @@ class HealthyWorkloadsTest {
     @Test
     @Tag("long")
     void fixedSeedsPass() {
-        assertThat(violations(LongStream.of(7, 9, 83, 116))).isEmpty();
+        assertThat(violations(LongStream.of(7, 9, 23, 83, 116))).isEmpty();
     }
 
     /** A long batch that a stream reads, the removal of a leader with remote clients, and transactions that span a monitor's periods. */

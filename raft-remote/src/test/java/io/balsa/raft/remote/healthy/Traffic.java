@@ -7,23 +7,27 @@ import static io.balsa.raft.remote.healthy.Workload.SECOND;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftSession;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.SessionRetry;
 import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.client.ClientSettings;
 import io.balsa.raft.remote.server.SimulatedEndpoints;
 import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.testkit.Draws;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Makes a workload's calls, and records each as a {@link Request}. Local callers follow the leadership, and repeat nothing. */
 final class Traffic {
 
-    /** The default of a {@code RaftClient}. Other callers have no timeout. */
+    /** The default of a {@code RaftClient}. */
     static final long REMOTE_TIMEOUT_NANOS = 30 * SECOND;
 
     private static final int MAX_WAITING_CALLERS = 1000;
@@ -33,13 +37,16 @@ final class Traffic {
     private final Workload workload;
     private final Draws draws;
     private final List<ClientCore> clients = new ArrayList<>();
+    private final Exception timeout = new TimeoutException();
     private final int callers;
     private final long meanGapNanos;
     private final int expectedCommands;
     private int commands;
     private int open;
     private long waitingNanos;
+    private long slowestCheapReadNanos;
     private Request administration;
+    private RaftSession session;
 
     Traffic(Cluster cluster) {
         this.cluster = cluster;
@@ -53,20 +60,27 @@ final class Traffic {
                         (draws.nextBoolean()
                                 ? draws.logUniform(1, Math.min(most, MAX_WAITING_CALLERS))
                                 : draws.between(1, Math.min(most, MAX_WAITING_CALLERS)));
+            case WITH_DEADLINES -> (int) draws.between(5, 40);
             case INDEPENDENT -> (int) draws.logUniform(1, Math.min(most, 20));
         };
-        meanGapNanos = Math.max(
-                workload.nanosPerCommand() * 100 / draws.between(20, 80), workload.durationNanos() / MAX_COMMANDS);
+        meanGapNanos = workload.callers() == Workload.Callers.WITH_DEADLINES
+                ? workload.commandNanos() / 2
+                : Math.max(
+                        workload.nanosPerCommand() * 100 / draws.between(20, 80),
+                        workload.durationNanos() / MAX_COMMANDS);
         expectedCommands = (int)
                 switch (workload.callers()) {
                     case BULK_LOAD -> callers;
                     case WAITING -> Math.min(MAX_COMMANDS, workload.durationNanos() / workload.nanosPerCommand());
-                    case INDEPENDENT -> workload.durationNanos() / meanGapNanos;
+                    case INDEPENDENT, WITH_DEADLINES -> workload.durationNanos() / meanGapNanos;
                 };
     }
 
-    /** Starts the remote clients, if any, and opens their sessions. */
+    /** Starts the remote clients, if any, and opens the sessions. */
     void connect() {
+        if (workload.callers() == Workload.Callers.WITH_DEADLINES) {
+            openSharedSession();
+        }
         if (!workload.route().isRemote()) {
             return;
         }
@@ -89,7 +103,27 @@ final class Traffic {
         }
     }
 
+    private void openSharedSession() {
+        RaftNode node =
+                (workload.route().forwards() ? cluster.follower() : cluster.leader(MAIN_GROUP)).node(MAIN_GROUP);
+        SessionRetry retry = SessionRetry.backoff(Duration.ofSeconds(30), delay -> after(delay.toNanos()));
+        CompletableFuture<RaftSession> opened = RaftSession.open(node.sessions(), 1_000_000, retry);
+        if (!cluster.advanceUntil(SECOND, opened::isDone)) {
+            throw new AssertionError("the session did not open");
+        }
+        session = opened.join();
+    }
+
+    private CompletableFuture<Void> after(long nanos) {
+        CompletableFuture<Void> elapsed = new CompletableFuture<>();
+        cluster.world.in(nanos, () -> elapsed.complete(null));
+        return elapsed;
+    }
+
     void start() {
+        if (workload.hasGrowingCommits()) {
+            repeat(this::cheapRead);
+        }
         for (int group = MAIN_GROUP + 1; group <= MAIN_GROUP + workload.slowGroups(); group++) {
             int slow = group;
             cluster.world.in(draws.between(0, workload.slowNanos()), () -> repeat(() -> slowCommand(slow)));
@@ -105,7 +139,7 @@ final class Traffic {
                     repeat(() -> commands < MAX_COMMANDS ? command(caller) : new CompletableFuture<>());
                 }
             }
-            case INDEPENDENT -> arrive();
+            case INDEPENDENT, WITH_DEADLINES -> arrive();
         }
         if (workload.administration() != Workload.Administration.NONE) {
             cluster.world.in(SECOND + draws.logUniform(MILLI, workload.durationNanos() / 2), this::administer);
@@ -114,6 +148,19 @@ final class Traffic {
 
     boolean hasEnded() {
         return open == 0 && cluster.nowNanos() >= workload.durationNanos();
+    }
+
+    /** The longest time of a read that costs nothing. The plain queue does not get these reads. */
+    long slowestCheapReadNanos() {
+        return slowestCheapReadNanos;
+    }
+
+    private CompletableFuture<?> cheapRead() {
+        long sinceNanos = cluster.nowNanos();
+        return cluster.leader(MAIN_GROUP).node(MAIN_GROUP).barrier().thenCompose(done -> {
+            slowestCheapReadNanos = Math.max(slowestCheapReadNanos, cluster.nowNanos() - sinceNanos);
+            return after(100 * MILLI);
+        });
     }
 
     /** Null if there is none. */
@@ -147,6 +194,11 @@ final class Traffic {
         long costNanos = workload.nanosOf(commands++, expectedCommands) * workload.leaderFactor();
         return call(Request.Kind.COMMAND, MAIN_GROUP, costNanos, request -> {
             byte[] command = CostlyMachine.commandOf(request);
+            if (session != null) {
+                CompletableFuture<?> result = session.propose(command);
+                cluster.world.in(Workload.DEADLINE_NANOS, () -> result.completeExceptionally(timeout));
+                return result;
+            }
             return switch (workload.route()) {
                 case LOCAL -> cluster.leader(MAIN_GROUP).node(MAIN_GROUP).propose(command);
                 case FORWARDED -> cluster.follower().node(MAIN_GROUP).propose(command);

@@ -4,7 +4,8 @@ import io.balsa.raft.testkit.Draws;
 import java.util.List;
 
 /**
- * What a seed asks of a healthy cluster. The work that is outstanding at any time takes a plain queue well under a remote client's timeout.
+ * What a seed asks of a healthy cluster. Unless the callers have deadlines, the work that is outstanding at any time
+ * takes a plain queue well under a remote client's timeout.
  *
  * @param commandNanos the cost of an ordinary command
  * @param commitNanos the highest fixed cost of a transaction or batch
@@ -38,6 +39,9 @@ record Workload(
     /** Bounds the time that a run takes to simulate. */
     static final int MAX_COMMANDS = 3000;
 
+    /** When callers with deadlines give up. The manual advises a third of that for {@code maxQueueDelay}. */
+    static final long DEADLINE_NANOS = 3 * SECOND;
+
     private static final int BURST_FACTOR = 100;
     private static final int LEADER_FACTOR = 3;
     private static final long MAX_OUTSTANDING_NANOS = 10 * SECOND;
@@ -66,7 +70,9 @@ record Workload(
     enum Callers {
         BULK_LOAD,
         WAITING,
-        INDEPENDENT
+        INDEPENDENT,
+        /** They share one session, arrive at twice the capacity, and give up at a deadline. The nodes have {@code maxQueueDelay}. */
+        WITH_DEADLINES
     }
 
     enum Route {
@@ -97,25 +103,58 @@ record Workload(
     static Workload of(long seed) {
         Draws draws = Draws.stream(seed, "workload");
         boolean hosted = draws.chance(0.4);
-        Route route = pick(draws, Route.values());
+        if (Draws.stream(seed, "session").chance(0.05)) {
+            return withDeadlines(seed, hosted, draws);
+        }
+        boolean imports = isImport(seed);
+        Route route = pick(draws, imports ? new Route[] {Route.LOCAL, Route.FORWARDED} : Route.values());
         // The commands of a remote client belong to a session, and so never reach applyAll.
-        Engine engine = pick(draws, route.isRemote() ? new Engine[] {Engine.PLAIN, Engine.DATABASE} : Engine.values());
+        Engine[] engines = route.isRemote() ? new Engine[] {Engine.PLAIN, Engine.DATABASE} : Engine.values();
+        Engine engine = imports ? Engine.DATABASE : pick(draws, engines);
         return new Workload(
                 seed,
                 hosted,
                 engine,
-                pick(draws, Cost.values()),
-                draws.logUniform(MILLI / 20, 60 * MILLI),
+                imports ? Cost.CONSTANT : pick(draws, Cost.values()),
+                imports ? draws.logUniform(2 * MILLI, 10 * MILLI) : draws.logUniform(MILLI / 20, 60 * MILLI),
                 pick(draws, Commit.values()),
                 engine == Engine.PLAIN ? 0 : draws.logUniform(5 * MILLI, 500 * MILLI),
                 draws.chance(0.25) ? draws.between(100 * MILLI, 1200 * MILLI) : 0,
                 hosted && draws.chance(0.6) ? (int) draws.between(APPLY_THREADS + 1, 3 * APPLY_THREADS) : 0,
                 draws.between(50 * MILLI, 300 * MILLI),
-                pick(draws, Callers.values()),
+                imports
+                        ? Callers.BULK_LOAD
+                        : pick(draws, new Callers[] {Callers.BULK_LOAD, Callers.WAITING, Callers.INDEPENDENT}),
                 route,
                 draws.nextBoolean() ? Integer.MAX_VALUE : (int) draws.logUniform(1, 10),
                 pick(draws, Administration.values()),
                 draws.between(8 * SECOND, 20 * SECOND));
+    }
+
+    /** A bulk load of equal commands with growing commits would otherwise be too rare. */
+    private static boolean isImport(long seed) {
+        return Draws.stream(seed, "import").chance(0.05);
+    }
+
+    /** The costs are even, so that the capacity is known. More callers arrive within a deadline than a session's window holds. */
+    private static Workload withDeadlines(long seed, boolean hosted, Draws draws) {
+        Engine engine = draws.nextBoolean() ? Engine.PLAIN : Engine.DATABASE;
+        return new Workload(
+                seed,
+                hosted,
+                engine,
+                Cost.CONSTANT,
+                draws.logUniform(MILLI / 2, 4 * MILLI),
+                Commit.EVEN,
+                engine == Engine.PLAIN ? 0 : draws.logUniform(MILLI, 5 * MILLI),
+                /* queryNanos= */ 0,
+                /* slowGroups= */ 0,
+                /* slowNanos= */ 0,
+                Callers.WITH_DEADLINES,
+                draws.nextBoolean() ? Route.LOCAL : Route.FORWARDED,
+                /* clients= */ 0,
+                pick(draws, new Administration[] {Administration.NONE, Administration.SNAPSHOT}),
+                16 * SECOND);
     }
 
     private static <T> T pick(Draws draws, T[] choices) {
@@ -137,6 +176,17 @@ record Workload(
     /** Whether the hosts act as if hundreds of other groups were awake, so that their leaders skip heartbeats. */
     boolean isCrowded() {
         return Draws.stream(seed, "crowd").nextBoolean();
+    }
+
+    /**
+     * Whether the database does nearly all the work of its ordinary commands in their commit, as when it writes large rows. A burst that
+     * follows cheap commands, such as those that open the clients' sessions, would become one call that outlasts {@code silenceThreshold}.
+     */
+    boolean hasGrowingCommits() {
+        boolean hasLongBurst = cost == Cost.CHEAP_THEN_EXPENSIVE || (route.isRemote() && commandNanos > 4 * MILLI);
+        return engine == Engine.DATABASE
+                && !hasLongBurst
+                && (isImport(seed) || Draws.stream(seed, "growing commits").chance(0.4));
     }
 
     int leaderFactor() {
