@@ -56,7 +56,7 @@ final class ApplyCost {
     void add(int commands, long nanos, long idleNanos, double windowNanos) {
         boolean afresh = lastCommands == 0 || idleNanos >= targetNanos;
         if (batches) {
-            addCall(commands, nanos);
+            addCall(commands, nanos, windowNanos);
         }
 
         // Large and small calls of applyAll often alternate, so such a sample is averaged with the previous one.
@@ -83,10 +83,10 @@ final class ApplyCost {
      * Estimates what {@code applyAll} would take without any command. Only two calls of different sizes show that, so a call that is long
      * enough to narrow the window asks for a larger one.
      */
-    private void addCall(int commands, long nanos) {
+    private void addCall(int commands, long nanos, double windowNanos) {
         boolean differs =
                 lastCommands > 0 && 2 * Math.max(commands, lastCommands) >= 3 * Math.min(commands, lastCommands);
-        probeCommands = !differs && !isCallFull && 2 * nanos >= targetNanos ? 3 * commands : 0;
+        probeCommands = !differs && !isCallFull && 2.0 * nanos >= windowNanos ? 3 * commands : 0;
         if (differs) {
             float slope = (float) (nanos - lastNanos) / (commands - lastCommands);
             float fixedNanos = Math.max(0, Math.min(nanos - slope * commands, (nanos + lastNanos) / 2f));

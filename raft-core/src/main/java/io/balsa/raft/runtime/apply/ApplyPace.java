@@ -35,7 +35,7 @@ public final class ApplyPace {
     private static final int CHEAP_CALL_DIVISOR = 10;
 
     /** A commit of up to the target divided by this may widen the window without a proof that its cost is fixed. */
-    private static final int SHORT_COMMIT_DIVISOR = 2;
+    private static final int SHORT_COMMIT_DIVISOR = 8;
 
     /** A query may work through all commands since the previous query, so at most this many targets count as a delay. */
     private static final int MAX_DELAY_TARGETS = 20;
@@ -118,14 +118,14 @@ public final class ApplyPace {
     /** How many commands the group can apply within the target, its delays and this much more time. */
     long affordable(long extraNanos) {
         int least = Math.max(sharesThread() ? 1 : MIN_WINDOW, cost.probeCommands());
-        long commands = (long) (windowNanos(extraNanos, fixedNanos()) / cost.commandNanos());
+        long commands = (long) (windowNanos(extraNanos, cost.callNanos() + commits.meanNanos()) / cost.commandNanos());
         return Math.max(least, Math.min(commands, affordableWithCommits(extraNanos)));
     }
 
     /** Small transactions on an erratic disk make each command look dear, so the first window stands until a transaction overruns. */
     private long affordableWithCommits(long extraNanos) {
         double commands = maxWindowNanos(extraNanos) / (cost.commandNanos() + commits.commandNanos());
-        return Math.max(hasOverrun ? 0 : FIRST_WINDOW, (long) commands);
+        return Math.max(Math.max(hasOverrun ? 0 : FIRST_WINDOW, commits.vouchedCommands()), (long) commands);
     }
 
     private double windowNanos() {

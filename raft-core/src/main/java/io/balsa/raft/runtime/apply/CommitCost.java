@@ -17,6 +17,12 @@ final class CommitCost {
     /** Commits may exceed their fixed part by this factor without a probe. */
     private static final float TOLERANCE = 1.25f;
 
+    /** A quick transaction vouches for a window of this many times its size. */
+    private static final int VOUCHED_SIZES = 8;
+
+    /** An unexplained commit that takes this many short commits halves that window, and a longer one leaves less. */
+    private static final int HALVING_COMMITS = 16;
+
     // The commits between two probes. The interval doubles while only the large transactions are slow.
     private static final int MIN_PROBE_INTERVAL = 2;
     private static final int MAX_PROBE_INTERVAL = 8;
@@ -26,6 +32,7 @@ final class CommitCost {
     private float meanNanos;
     private float meanCommands = 1;
     private float provenNanos;
+    private float quickCommands; // the largest recent transaction that delayed neither its own commit nor the next
     private int lastCommands;
     private float lastNanos;
 
@@ -42,6 +49,11 @@ final class CommitCost {
     void add(int commands, long nanos) {
         if (lastCommands == 1 || commands >= SIZE_RATIO * lastCommands) {
             compare(lastNanos, (float) nanos);
+        }
+        if (isUnexplained((float) nanos)) {
+            quickCommands /= 1 + nanos / (HALVING_COMMITS * shortNanos);
+        } else if (!isUnexplained(lastNanos)) {
+            quickCommands = Math.max(quickCommands, (float) lastCommands);
         }
         lastCommands = commands;
         lastNanos = (float) nanos;
@@ -61,6 +73,7 @@ final class CommitCost {
         float bothNanos = Math.min(smallNanos, largeNanos);
         boolean grows = isUnexplained(largeNanos) && largeNanos > 2 * smallNanos;
         provenNanos = Math.max(bothNanos, grows ? provenNanos / 2 : provenNanos);
+        meanNanos = Math.max(meanNanos, bothNanos); // a mean that lags behind the proof would hide the commands' part
         probeInterval = grows ? Math.min(MAX_PROBE_INTERVAL, 2 * probeInterval) : MIN_PROBE_INTERVAL;
     }
 
@@ -71,6 +84,11 @@ final class CommitCost {
     /** Whether the next transaction should hold only one command. */
     boolean isProbing() {
         return probing;
+    }
+
+    /** Up to this window, a long commit is due to an erratic disk, because transactions of a similar size were quick. */
+    long vouchedCommands() {
+        return (long) (VOUCHED_SIZES * quickCommands);
     }
 
     /** What a whole commit has recently taken. */

@@ -145,7 +145,7 @@ class ApplyPaceTest {
         cycle(0, 20, 200 * MILLI, 400 * MILLI);
 
         assertThat(before).isEqualTo(32);
-        assertThat(window()).isEqualTo(2 * before);
+        assertThat(window()).isBetween(65L, 75L);
     }
 
     @Test
@@ -191,6 +191,17 @@ class ApplyPaceTest {
         Load load = load(10_000, size -> MILLI + previous.getAndSet(size) * MILLI);
 
         assertThat(load.widestWindow()).isLessThan(2000);
+    }
+
+    @Test
+    void quickTransactionsOfThePastDoNotExcuseGrowingCommits() {
+        load(10_000, size -> MILLI);
+
+        for (int i = 0; i < 3; i++) {
+            cycle(0, 4096, 40 * MILLI, 4096 * MILLI);
+        }
+
+        assertThat(window()).isLessThan(1000);
     }
 
     @Test

@@ -173,9 +173,12 @@ final class HealthyRun {
     }
 
     private void judgeReads(PlainQueue plain) {
-        long limitNanos = allowanceNanos(plain)
-                + MISSED_TURNS * workload.commitNanos()
-                + BURST_COMMANDS * workload.nanosPerCommand();
+        // A read may just miss one transaction, and wait for the next too. Each has its commit, a query before it, and
+        // commands that are worth a query and four commits.
+        long transactionNanos = 2 * plain.longestStallNanos() + 4 * workload.commitNanos();
+        int transactions = workload.queryNanos() > 0 ? 4 : 2; // the two readers' queries take turns with commands
+        long limitNanos =
+                REPLICATION_NANOS + transactions * transactionNanos + BURST_COMMANDS * workload.nanosPerCommand();
         boolean isForeseeable =
                 workload.cost() == Workload.Cost.CONSTANT && !workload.route().isRemote();
         if (isForeseeable && traffic.slowestCheapReadNanos() > limitNanos) {

@@ -29,14 +29,18 @@ class HealthyWorkloadsTest {
     @Test
     @Tag("long")
     void fixedSeedsPass() {
-        assertThat(violations(LongStream.of(7, 9, 23, 83, 116))).isEmpty();
+        assertThat(violations(LongStream.of(7, 9, 23, 83, 116, 249))).isEmpty();
     }
 
-    /** A long batch that a stream reads, the removal of a leader with remote clients, and transactions that span a monitor's periods. */
+    /**
+     * A long batch that a stream reads, the removal of a leader with remote clients, transactions that span a monitor's periods, and
+     * batches that shrink slowly on a crowded host.
+     */
     @Test
     @Tag("long")
     void seedsThatOnceFailedPass() {
-        assertThat(violations(LongStream.of(740001828, 740001214, 800001405))).isEmpty();
+        assertThat(violations(LongStream.of(740001828, 740001214, 800001405, 900000336)))
+                .isEmpty();
     }
 
     /**
