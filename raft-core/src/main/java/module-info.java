@@ -31,7 +31,6 @@ module io.balsa.raft {
     exports io.balsa.raft.runtime to
             io.balsa.raft.testkit;
     exports io.balsa.raft.runtime.agent to
-            io.balsa.raft.remote,
             io.balsa.raft.testkit;
     exports io.balsa.raft.runtime.feature.watch to
             io.balsa.raft.remote;

@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 import io.balsa.raft.OpenCommand.Phase;
 import io.balsa.raft.async.OwnedFuture;
-import io.balsa.raft.runtime.agent.SessionQueues;
+import io.balsa.raft.async.SessionQueues;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;

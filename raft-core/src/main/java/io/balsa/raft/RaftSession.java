@@ -1,7 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.async.OwnedFuture;
-import io.balsa.raft.runtime.agent.SessionQueues;
+import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRefusal;

@@ -1,8 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.async.OwnedFuture;
-import io.balsa.raft.runtime.agent.SessionQueues;
-import io.balsa.raft.runtime.request.WrappedCalls;
+import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.session.FailureMessage;
 import io.balsa.raft.session.SessionAnswer;
 import java.util.Objects;
@@ -92,16 +91,12 @@ final class SessionExchange {
     void attempt() {
         attempts++;
         CompletableFuture<byte[]> answer;
-        WrappedCalls call = WrappedCalls.observing();
         try {
             answer = Objects.requireNonNull(
-                    call.run(() -> channel().propose(request.get())), "the session channel returned null");
+                    SessionQueues.discover(asker::onReached, () -> channel().propose(request.get())),
+                    "the session channel returned null");
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
-        }
-        SessionQueues limits = call.sessionQueues();
-        if (limits != null) {
-            asker.onReached(limits);
         }
         outcome.dependOn(answer);
         var unused = answer.whenComplete((bytes, failure) -> {

@@ -8,8 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.balsa.raft.async.OwnedFuture;
-import io.balsa.raft.runtime.agent.SessionQueues;
-import io.balsa.raft.runtime.request.WrappedCalls;
+import io.balsa.raft.async.SessionQueues;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -384,7 +383,7 @@ class SessionQueueTest {
 
     private SessionChannel channelTo(SessionQueues node) {
         return request -> {
-            WrappedCalls.onSessionRequest(node);
+            node.onRequest();
             return hold(request);
         };
     }

@@ -28,6 +28,7 @@ import io.balsa.raft.StateContents;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.async.PollingWatch;
+import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -45,7 +46,6 @@ import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Oversize;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
-import io.balsa.raft.runtime.agent.SessionQueues;
 import io.balsa.raft.runtime.agent.Startup;
 import io.balsa.raft.runtime.consensus.LearnerLinks;
 import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
@@ -163,7 +163,7 @@ public final class NodeRuntime
         this.placement = Placement.of(parts, seams.hosting(), clients);
         this.sessionQueues = seams.hosting()
                 .map(Hosting::sessionQueues)
-                .orElseGet(() -> new SessionQueues(parts.config().maxQueueDelay(), seams.clock()));
+                .orElseGet(() -> new SessionQueues(parts.config().maxQueueDelay(), seams.clock()::nanoTime));
         this.leadership = new LeadershipNotifier(parts.self());
         this.recorder = new FlightRecorderProbe(parts.self());
         boolean counts = parts.options().counts();
@@ -682,7 +682,7 @@ public final class NodeRuntime
         @Override
         public SessionChannel sessions() {
             return request -> {
-                WrappedCalls.onSessionRequest(sessionQueues);
+                sessionQueues.onRequest();
                 Patience patience = WrappedCalls.remotePatience();
                 // The channel owns the request, so the copy only guards against a caller's mistake.
                 boolean isCostly = request.length > Oversize.ORDINARY_BYTES + SessionRequest.COMMAND_AT;

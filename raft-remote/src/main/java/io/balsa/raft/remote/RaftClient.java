@@ -2,13 +2,13 @@ package io.balsa.raft.remote;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftSession;
+import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.client.ClientSettings;
 import io.balsa.raft.remote.client.HttpEnvironment;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.EndpointAddress;
-import io.balsa.raft.runtime.agent.SessionQueues;
 import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.transport.http.Tls;
 import io.balsa.raft.typed.Protocol;

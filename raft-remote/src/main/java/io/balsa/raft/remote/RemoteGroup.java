@@ -15,7 +15,6 @@ import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.runtime.request.Completion;
-import io.balsa.raft.runtime.request.WrappedCalls;
 import io.balsa.raft.typed.FollowUp;
 import io.balsa.raft.typed.ServiceChannel;
 import java.time.Duration;
@@ -163,7 +162,7 @@ public final class RemoteGroup implements ServiceChannel {
      */
     public SessionChannel sessions() {
         return request -> {
-            WrappedCalls.onSessionRequest(client.sessionQueues());
+            client.sessionQueues().onRequest();
             return deliver(core.send(Item.session(id, request.clone()), completion.forCaller()));
         };
     }

@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.agent;
 import io.balsa.raft.ClientAddresses;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Load;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.balsa.raft.runtime.host;
 
+import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Oversize;
 import io.balsa.raft.runtime.agent.Seams;
-import io.balsa.raft.runtime.agent.SessionQueues;
 import io.balsa.raft.runtime.telemetry.Durations;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
@@ -40,7 +40,7 @@ record HostResources(
                 workers,
                 new Multiplexer(parts, seams, bundler, workers.consensus),
                 Hosting.Budgets.ofHost(parts.config()),
-                new SessionQueues(parts.config().maxQueueDelay(), seams.clock()),
+                new SessionQueues(parts.config().maxQueueDelay(), seams.clock()::nanoTime),
                 new ElectionTurns(parts.limits().elections(), timeoutNanos, seams.clock()),
                 new TransferSlots(
                         parts.limits().transfersPerPeer(),

@@ -3,7 +3,6 @@ package io.balsa.raft.runtime.request;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.runtime.agent.SessionQueues;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -12,26 +11,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries the library's calls through an application's wrapper or proxy of a node or a channel. The wrapper's methods have no parameter
  * for what the library must send or learn, so an instance marks the calling thread, and the node or client behind the wrapper reads and
- * annotates that mark (ADR 154). The requests that a wrapper makes on a marked thread are direct (ADR 66), unless the
- * mark only {@linkplain #observing observes}.
+ * annotates that mark (ADR 154). The requests that a wrapper makes on a marked thread are direct (ADR 66).
  */
 public final class WrappedCalls {
 
     private static final ThreadLocal<@Nullable WrappedCalls> CURRENT = new ThreadLocal<>();
 
-    private final boolean direct;
     private final @Nullable Patience patience;
     private @Nullable Object reached;
     private byte @Nullable [] lastQuery;
     private int queries;
-    private @Nullable SessionQueues sessionQueues;
 
     public WrappedCalls() {
-        this(/* direct= */ true, null);
+        this(null);
     }
 
-    private WrappedCalls(boolean direct, @Nullable Patience patience) {
-        this.direct = direct;
+    private WrappedCalls(@Nullable Patience patience) {
         this.patience = patience;
     }
 
@@ -44,12 +39,7 @@ public final class WrappedCalls {
 
     /** Like {@link #direct}, and the session requests count as a remote client's: see {@link RemoteIntake#proposeRemote}. */
     static <T> T remote(Patience patience, Supplier<T> call) {
-        return new WrappedCalls(/* direct= */ true, patience).run(call);
-    }
-
-    /** A mark that changes nothing about this thread's requests. */
-    public static WrappedCalls observing() {
-        return new WrappedCalls(isDirect(), remotePatience());
+        return new WrappedCalls(patience).run(call);
     }
 
     /**
@@ -93,16 +83,10 @@ public final class WrappedCalls {
         return queries == 1 && Arrays.equals(lastQuery, query);
     }
 
-    /** The limits of the node to which the wrapper sent a session's request, if any. */
-    public @Nullable SessionQueues sessionQueues() {
-        return sessionQueues;
-    }
-
     // --- behind the wrapper ---
 
     public static boolean isDirect() {
-        WrappedCalls call = CURRENT.get();
-        return call != null && call.direct;
+        return CURRENT.get() != null;
     }
 
     /** The patience of the remote client for which this thread proposes, if any. */
@@ -116,14 +100,6 @@ public final class WrappedCalls {
         WrappedCalls call = CURRENT.get();
         if (call != null) {
             call.reached = asked;
-        }
-    }
-
-    /** Reports the limits of the node that has received a session's request. */
-    public static void onSessionRequest(SessionQueues queues) {
-        WrappedCalls call = CURRENT.get();
-        if (call != null) {
-            call.sessionQueues = queues;
         }
     }
 

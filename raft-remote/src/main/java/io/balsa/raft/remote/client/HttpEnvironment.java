@@ -1,12 +1,12 @@
 package io.balsa.raft.remote.client;
 
+import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.remote.http.Router;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.LargeCommands;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.ReplyDecoder;
 import io.balsa.raft.remote.protocol.WatchBatch;
-import io.balsa.raft.runtime.agent.SessionQueues;
 import io.balsa.raft.runtime.request.Patience;
 import java.io.EOFException;
 import java.net.URI;

@@ -1,7 +1,11 @@
-package io.balsa.raft.runtime.agent;
+package io.balsa.raft.async;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The limits of a node, host or remote client on the commands that its sessions queue (ADR 151). Each session keeps its own queue, and counts that
@@ -18,7 +22,9 @@ public final class SessionQueues {
      */
     private static final int RESERVE_DIVISOR = 8;
 
-    private final Clock clock;
+    private static final ThreadLocal<@Nullable Consumer<SessionQueues>> CALLER = new ThreadLocal<>();
+
+    private final LongSupplier clock;
     private final long maxBytes;
     private volatile long maxDelayNanos;
 
@@ -27,14 +33,33 @@ public final class SessionQueues {
     private int sessions; // those that hold any bytes
 
     /** Limits the queues to a quarter of the heap, and the wait to {@code maxDelay} unless that is zero. */
-    public SessionQueues(Duration maxDelay, Clock clock) {
+    public SessionQueues(Duration maxDelay, LongSupplier clock) {
         this(maxDelay, clock, Runtime.getRuntime().maxMemory() / 4);
     }
 
-    public SessionQueues(Duration maxDelay, Clock clock, long maxBytes) {
+    public SessionQueues(Duration maxDelay, LongSupplier clock, long maxBytes) {
         maxDelayNanos = maxDelay.toNanos();
         this.clock = clock;
         this.maxBytes = maxBytes;
+    }
+
+    /** Calls a session's channel, which may be any wrapper, and reports the limits behind it if the request stays on this thread. */
+    public static <T> T discover(Consumer<SessionQueues> onReached, Supplier<T> call) {
+        Consumer<SessionQueues> outer = CALLER.get();
+        CALLER.set(onReached);
+        try {
+            return call.get();
+        } finally {
+            CALLER.set(outer);
+        }
+    }
+
+    /** The owner of these limits has received a session's request on this thread. */
+    public void onRequest() {
+        Consumer<SessionQueues> caller = CALLER.get();
+        if (caller != null) {
+            caller.accept(this);
+        }
     }
 
     /** Sets the limit for later waits. A remote client learns it from its endpoints. */
@@ -48,8 +73,8 @@ public final class SessionQueues {
         if (limitNanos == 0) {
             return NEVER_LATE;
         }
-        long sinceNanos = clock.nanoTime();
-        return () -> clock.nanoTime() - sinceNanos > limitNanos;
+        long sinceNanos = clock.getAsLong();
+        return () -> clock.getAsLong() - sinceNanos > limitNanos;
     }
 
     /** Whether a session that holds {@code heldBytes} may queue this many more. */
