@@ -62,7 +62,7 @@ public final class Command {
 
     /** Length of the command in bytes. */
     public int size() {
-        return run == null ? buffer().remaining() : run.payloadBytes(index);
+        return run == null ? Objects.requireNonNull(part).remaining() : run.payloadBytes(index);
     }
 
     /** The bytes that were proposed, as a copy that the caller may keep and change. */
@@ -70,9 +70,9 @@ public final class Command {
         if (run != null) {
             return run.copyOfPayload(index);
         }
-        ByteBuffer bytes = buffer();
+        ByteBuffer bytes = Objects.requireNonNull(part);
         byte[] copy = new byte[bytes.remaining()];
-        bytes.get(copy);
+        bytes.get(0, copy);
         return copy;
     }
 

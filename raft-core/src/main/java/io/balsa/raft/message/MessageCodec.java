@@ -243,11 +243,7 @@ public final class MessageCodec {
         return value;
     }
 
-    static ByteBuffer header(byte kind, Message message, int moreBytes) {
-        return header(NO_STAMP, kind, message, moreBytes);
-    }
-
-    private static ByteBuffer header(byte[] stamp, byte kind, Message message, int moreBytes) {
+    static ByteBuffer header(byte[] stamp, byte kind, Message message, int moreBytes) {
         return ByteBuffer.allocate(stamp.length + HEADER_BYTES + moreBytes)
                 .put(stamp)
                 .put((byte) VERSION)
@@ -417,10 +413,7 @@ public final class MessageCodec {
 
         @Override
         public void onNodeMessage(NodeMessage message) {
-            parts = new ArrayList<>(NodeMessageCodec.encode(message));
-            if (stamp.length > 0) {
-                parts.add(0, ByteBuffer.wrap(stamp));
-            }
+            parts = NodeMessageCodec.encode(stamp, message);
         }
     }
 }

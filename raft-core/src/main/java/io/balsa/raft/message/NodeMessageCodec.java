@@ -33,6 +33,9 @@ final class NodeMessageCodec {
 
     private static final int ID_BYTES = 2 * Long.BYTES;
 
+    /** A copy of this many bytes is smaller than the buffers that would share them. */
+    private static final int MAX_COPIED_BYTES = 64;
+
     private NodeMessageCodec() {}
 
     static NodeMessage decode(byte kind, long term, NodeId from, NodeId to, ByteBuffer in) {
@@ -109,8 +112,8 @@ final class NodeMessageCodec {
         return bytes;
     }
 
-    static List<ByteBuffer> encode(NodeMessage message) {
-        Encoder encoder = new Encoder();
+    static List<ByteBuffer> encode(byte[] stamp, NodeMessage message) {
+        Encoder encoder = new Encoder(stamp);
         message.dispatch(encoder);
         return encoder.parts;
     }
@@ -118,36 +121,52 @@ final class NodeMessageCodec {
     /** Writes the one message that is dispatched to it. */
     private static final class Encoder implements NodeMessage.Handler {
 
+        private final byte[] stamp;
         private List<ByteBuffer> parts = List.of();
 
-        /** The command is not copied. */
-        @Override
-        public void onForwardedProposal(ForwardedProposal request) {
-            ByteBuffer out = MessageCodec.header(FORWARDED_PROPOSAL, request, ID_BYTES + 1 + Integer.BYTES)
-                    .putLong(request.id().incarnation())
-                    .putLong(request.id().number())
-                    .put((byte) request.kind().code())
-                    .putInt(request.command().length);
-            parts = List.of(out.flip(), ByteBuffer.wrap(request.command()).asReadOnlyBuffer());
+        Encoder(byte[] stamp) {
+            this.stamp = stamp;
         }
 
-        /** The result is not copied. */
+        private ByteBuffer header(byte kind, Message message, int moreBytes) {
+            return MessageCodec.header(stamp, kind, message, moreBytes);
+        }
+
+        /** The space that {@link #endWith} needs in the header's buffer. */
+        private static int spaceFor(byte[] last) {
+            return Integer.BYTES + (last.length <= MAX_COPIED_BYTES ? last.length : 0);
+        }
+
+        private void endWith(ByteBuffer out, byte[] last) {
+            out.putInt(last.length);
+            parts = last.length <= MAX_COPIED_BYTES
+                    ? List.of(out.put(last).flip())
+                    : List.of(out.flip(), ByteBuffer.wrap(last).asReadOnlyBuffer());
+        }
+
+        @Override
+        public void onForwardedProposal(ForwardedProposal request) {
+            ByteBuffer out = header(FORWARDED_PROPOSAL, request, ID_BYTES + 1 + spaceFor(request.command()))
+                    .putLong(request.id().incarnation())
+                    .putLong(request.id().number())
+                    .put((byte) request.kind().code());
+            endWith(out, request.command());
+        }
+
         @Override
         public void onForwardedResult(ForwardedResult reply) {
-            ByteBuffer out = MessageCodec.header(FORWARDED_RESULT, reply, ID_BYTES + 2 * Long.BYTES + Integer.BYTES)
+            ByteBuffer out = header(FORWARDED_RESULT, reply, ID_BYTES + 2 * Long.BYTES + spaceFor(reply.result()))
                     .putLong(reply.id().incarnation())
                     .putLong(reply.id().number())
                     .putLong(reply.entry().index())
-                    .putLong(reply.entry().term())
-                    .putInt(reply.result().length);
-            parts = List.of(out.flip(), ByteBuffer.wrap(reply.result()).asReadOnlyBuffer());
+                    .putLong(reply.entry().term());
+            endWith(out, reply.result());
         }
 
         @Override
         public void onForwardedFailure(ForwardedFailure reply) {
             byte[] text = reply.message().getBytes(StandardCharsets.UTF_8);
-            ByteBuffer out = MessageCodec.header(
-                            FORWARDED_FAILURE, reply, ID_BYTES + 1 + Long.BYTES + Integer.BYTES + text.length)
+            ByteBuffer out = header(FORWARDED_FAILURE, reply, ID_BYTES + 1 + Long.BYTES + Integer.BYTES + text.length)
                     .putLong(reply.id().incarnation())
                     .putLong(reply.id().number())
                     .put((byte) reply.reason().code())
@@ -160,7 +179,7 @@ final class NodeMessageCodec {
 
         @Override
         public void onHashReport(HashReport report) {
-            parts = List.of(MessageCodec.header(HASH_REPORT, report, 3 * Long.BYTES)
+            parts = List.of(header(HASH_REPORT, report, 3 * Long.BYTES)
                     .putLong(report.index())
                     .putLong(report.hash())
                     .putLong(report.incarnation())
@@ -169,14 +188,14 @@ final class NodeMessageCodec {
 
         @Override
         public void onHashRequest(HashRequest request) {
-            parts = List.of(MessageCodec.header(HASH_REQUEST, request, Long.BYTES)
+            parts = List.of(header(HASH_REQUEST, request, Long.BYTES)
                     .putLong(request.index())
                     .flip());
         }
 
         @Override
         public void onHashReply(HashReply reply) {
-            parts = List.of(MessageCodec.header(HASH_REPLY, reply, Long.BYTES + Integer.BYTES + reply.span().length)
+            parts = List.of(header(HASH_REPLY, reply, Long.BYTES + Integer.BYTES + reply.span().length)
                     .putLong(reply.incarnation())
                     .putInt(reply.span().length)
                     .put(reply.span())
@@ -190,7 +209,7 @@ final class NodeMessageCodec {
 
         @Override
         public void onStateDiverged(StateDiverged verdict) {
-            parts = List.of(MessageCodec.header(STATE_DIVERGED, verdict, 5 * Long.BYTES)
+            parts = List.of(header(STATE_DIVERGED, verdict, 5 * Long.BYTES)
                     .putLong(verdict.incarnation())
                     .putLong(verdict.server().value())
                     .putLong(verdict.index())
@@ -221,10 +240,9 @@ final class NodeMessageCodec {
                     reply.data().buffer());
         }
 
-        private static ByteBuffer withSnapshot(byte kind, Message message, SnapshotInfo snapshot, int moreBytes) {
+        private ByteBuffer withSnapshot(byte kind, Message message, SnapshotInfo snapshot, int moreBytes) {
             byte[] encoded = MessageCodec.encode(snapshot);
-            return MessageCodec.header(kind, message, encoded.length + moreBytes)
-                    .put(encoded);
+            return header(kind, message, encoded.length + moreBytes).put(encoded);
         }
     }
 }

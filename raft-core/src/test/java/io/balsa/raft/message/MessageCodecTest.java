@@ -11,6 +11,8 @@ import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -171,6 +173,23 @@ class MessageCodecTest {
                 parts.stream().mapToInt(ByteBuffer::remaining).sum());
         parts.forEach(all::put);
         return all.array();
+    }
+
+    @Test
+    @DisplayName("carries a forwarded command or result of any length behind its stamp")
+    void forwardsEveryLength() {
+        byte[] stamp = {MessageCodec.STAMPED, 2, 7, 8};
+        for (int length = 0; length < 200; length++) {
+            byte[] bytes = HexFormat.of().parseHex("a5".repeat(length));
+            for (Message message : List.of(
+                    new ForwardedProposal(5, ONE, TWO, FORWARDED, EntryKind.COMMAND, bytes),
+                    new ForwardedResult(5, ONE, TWO, FORWARDED, LAST, bytes))) {
+                ByteBuffer frame = new Frame(0, Lane.ENTRIES, MessageCodec.encode(stamp, message)).joined();
+
+                assertThat(frame.slice(0, stamp.length)).isEqualTo(ByteBuffer.wrap(stamp));
+                assertThat(MessageCodec.decode(frame)).isEqualTo(message);
+            }
+        }
     }
 
     @ParameterizedTest

@@ -13,6 +13,7 @@ import io.balsa.raft.runtime.telemetry.DroppedFrameLog;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which of the peers' messages the core may see. The core assumes that all peers belong to one cluster and never lose a
@@ -44,6 +45,9 @@ public final class MessageGate {
     private final Predicate<ByteBuffer> sharesHistory;
     private final CatchUpMonitor catchUp;
     private final DroppedFrameLog droppedFrames;
+    private @Nullable Stamped lastStamped; // of a NodeMessage in this cycle
+
+    private record Stamped(ByteBuffer frame, Stamp stamp) {}
 
     /** @param sharesHistory whether a frame has this node's history and levels; it must not allocate */
     public MessageGate(
@@ -73,7 +77,7 @@ public final class MessageGate {
     void receive(Message message, ByteBuffer frame, Cycle cycle) {
         Stamp stamp;
         try {
-            stamp = Stamp.of(frame, message);
+            stamp = stampOf(message, frame);
         } catch (MalformedMessageException e) {
             droppedFrames.onDropped(message.from(), frame.remaining(), e);
             return;
@@ -93,12 +97,24 @@ public final class MessageGate {
         }
     }
 
+    /** Forwarded commands and their results arrive in bursts with one stamp. Its meaning is the same for every {@link NodeMessage}. */
+    private Stamp stampOf(Message message, ByteBuffer frame) {
+        if (!(message instanceof NodeMessage)) {
+            return Stamp.of(frame, message);
+        }
+        if (lastStamped == null || !StampCodec.haveSameStamp(lastStamped.frame, frame)) {
+            lastStamped = new Stamped(frame, Stamp.of(frame, message));
+        }
+        return lastStamped.stamp;
+    }
+
     /** Sees a message that a routine cycle steps. */
     void onRoutine(Message message) {
         catchUp.onMessage(message);
     }
 
     void afterMessages(Cycle cycle) {
+        lastStamped = null;
         for (MessageFilter filter : filters) {
             filter.afterMessages(cycle);
         }

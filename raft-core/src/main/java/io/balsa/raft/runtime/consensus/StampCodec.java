@@ -142,6 +142,20 @@ public final class StampCodec {
         return sender.withHeardOf(historyId).with(report);
     }
 
+    /** Whether two frames begin with the same stamp, byte for byte, or both with none. */
+    static boolean haveSameStamp(ByteBuffer one, ByteBuffer other) {
+        int size = MessageCodec.stampBytes(one);
+        if (size != MessageCodec.stampBytes(other)) {
+            return false;
+        }
+        for (int at = 0; at < size; at++) {
+            if (one.get(one.position() + at) != other.get(other.position() + at)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** The library level and the application level in one long, as a stamp encodes them. */
     public static long packed(Levels levels) {
         return (long) levels.library() << Integer.SIZE | levels.application();

@@ -14,6 +14,7 @@ import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.session.SessionScope;
 import io.balsa.raft.session.SessionSection;
 import io.balsa.raft.session.SessionTable;
 import io.balsa.raft.storage.EntryKind;
@@ -23,6 +24,7 @@ import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +53,9 @@ public final class ReplicatedState {
     private final LogTime time;
     private final Failures failures = new Failures();
     private @Nullable SessionTable sessions; // null until it is used
+    private final PayloadView requests = new PayloadView(ByteOrder.BIG_ENDIAN);
     private GroupState group = GroupState.BASELINE;
+    private SessionScope sessionScope = group.sessionScope();
     private long lastTerm;
     private long lastExecuted; // the last entry that called the state machine for a result, outside a batch
     private TermStarts terms = TermStarts.NONE;
@@ -109,6 +113,7 @@ public final class ReplicatedState {
         // A retry returns what its session has kept. After a restart of the hashes, that can come from different
         // builds.
         hashes.add(run, index, lastExecuted != index && group.hashEpoch().isRestarted() ? NO_RESULT : result);
+        requests.onApplied(run, index);
         return result;
     }
 
@@ -162,6 +167,7 @@ public final class ReplicatedState {
 
     private void setGroup(GroupState next) {
         group = next;
+        sessionScope = next.sessionScope();
         failures.onGroup(next);
     }
 
@@ -184,10 +190,10 @@ public final class ReplicatedState {
         }
         SessionAnswer answer = sessions()
                 .apply(
-                        group.sessionScope(),
+                        sessionScope,
                         index,
                         run.term(),
-                        run.payload(index),
+                        requests.at(run, index),
                         bytes -> apply(new Command(index, run.term(), time.now(), bytes)));
         checkSessions();
         if (answer instanceof SessionAnswer.Failed failed) {

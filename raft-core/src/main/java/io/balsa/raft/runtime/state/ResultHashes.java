@@ -8,7 +8,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -23,16 +22,13 @@ public final class ResultHashes {
     /** What {@link #unknownInEpoch} returns if the hash is known or hashing is switched off. */
     public static final long NO_EPOCH = -1;
 
-    private static final ByteBuffer NO_PAYLOADS = ByteBuffer.allocate(0);
-
     private final int interval;
     private final int resultsVersion;
     private final Runnable onPublished;
     private final Quarantine quarantine;
     private final Consumer<Checkpoint> checkpoints;
+    private final PayloadView payloads = new PayloadView(RollingHash.ORDER);
     private @Nullable HashWindow window; // null if hashing is switched off
-    private @Nullable EntryRun run; // the run that is being hashed
-    private ByteBuffer payloads = NO_PAYLOADS; // a reusable view of the current run, positioned on each payload in turn
     private long lastCheckpoint;
     private long lastCheckpointHash;
     private HashEpoch epoch = HashEpoch.FIRST;
@@ -83,28 +79,11 @@ public final class ResultHashes {
             window = hashes;
             enter(epoch);
         }
-        hashes.add(index, run.kind().code(), payload(run, index), result);
+        hashes.add(index, run.kind().code(), payloads.at(run, index), result);
         if (hashes.isAtCheckpoint()) {
             report(hashes, index);
         }
-        // Release the run, so that an idle node does not keep it in memory.
-        if (index == run.lastIndex() && this.run != null) {
-            this.run = null;
-            payloads = NO_PAYLOADS;
-        }
-    }
-
-    /** Reuses one view per run, to avoid an allocation per entry. */
-    @SuppressWarnings("ReferenceEquality") // consecutive entries nearly always come from the same run object
-    private ByteBuffer payload(EntryRun run, long index) {
-        if (run.count() == 1) {
-            return run.showPayload(index, run.encoded().order(RollingHash.ORDER));
-        }
-        if (run != this.run) {
-            this.run = run;
-            payloads = run.encoded().order(RollingHash.ORDER);
-        }
-        return run.showPayload(index, payloads);
+        payloads.onApplied(run, index);
     }
 
     private void report(HashWindow hashes, long checkpoint) {

@@ -44,10 +44,24 @@ public final class RollingHash {
         hash = mix(hash, (long) payload.remaining() << Integer.SIZE | result.length);
         hash = mix(
                 hash, payload.order() == ORDER ? payload : payload.duplicate().order(ORDER));
-        hash = result.length == 0
-                ? mix(hash, 0)
+        hash = result.length < STRIPE_BYTES
+                ? mixShort(hash, result)
                 : mix(hash, ByteBuffer.wrap(result).order(ORDER));
         return spread(hash);
+    }
+
+    /** Gives less than a stripe the same hash as a buffer would get. Most results are this short, also in a session's reply. */
+    private static long mixShort(long hash, byte[] bytes) {
+        long mixed = hash;
+        long word = 0;
+        for (int at = 0; at < bytes.length; at++) {
+            word |= (bytes[at] & 0xffL) << (at % Long.BYTES * Byte.SIZE);
+            if (at % Long.BYTES == Long.BYTES - 1) {
+                mixed = mix(mixed, word);
+                word = 0;
+            }
+        }
+        return mix(mixed, word);
     }
 
     private static long mix(long hash, ByteBuffer in) {

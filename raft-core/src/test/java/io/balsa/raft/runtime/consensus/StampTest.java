@@ -35,6 +35,21 @@ final class StampTest {
     }
 
     @Test
+    void twoFramesHaveTheSameStampUnlessOneOfItsBytesDiffers() {
+        byte[] stamp = randomStamp().encode().array();
+        ByteBuffer frame = ByteBuffer.allocate(300).put(0, stamp);
+
+        for (int changed = 0; changed < stamp.length + 2; changed++) {
+            ByteBuffer other = ByteBuffer.allocate(300).put(3, stamp).position(3);
+            other.put(3 + changed, (byte) (other.get(3 + changed) ^ 1));
+
+            assertThat(StampCodec.haveSameStamp(frame, other))
+                    .as("byte %d", changed)
+                    .isEqualTo(changed >= stamp.length);
+        }
+    }
+
+    @Test
     void aLoadTravelsAsACodeOfReadiness() {
         Stamp ready = Stamp.ABSENT.withLoad(0);
 

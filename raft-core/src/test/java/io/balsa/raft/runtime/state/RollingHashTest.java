@@ -29,6 +29,21 @@ class RollingHashTest {
     }
 
     @Test
+    @DisplayName("produces the golden value over results of every length up to two stripes")
+    void hashesResultsOfEveryLength() {
+        long hash = RollingHash.START;
+        for (int length = 0; length <= 70; length++) {
+            byte[] result = new byte[length];
+            for (int i = 0; i < length; i++) {
+                result[i] = (byte) (37 * i + length);
+            }
+            hash = RollingHash.next(hash, length + 1, 0, buffer(""), result);
+        }
+
+        assertThat(Long.toHexString(hash)).isEqualTo("92bff5309fc00781");
+    }
+
+    @Test
     @DisplayName("does not depend on the kind of buffer, and does not move it")
     void dependsOnContentOnly() {
         byte[] command = bytes("a command of more than eight bytes");
