@@ -38,6 +38,10 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
+      <artifactId>raft-jackson</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
       <artifactId>raft-sqlite</artifactId>
     </dependency>
     <dependency>

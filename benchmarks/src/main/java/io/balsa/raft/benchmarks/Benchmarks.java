@@ -14,6 +14,7 @@ import io.balsa.raft.benchmarks.cluster.OverloadCommand;
 import io.balsa.raft.benchmarks.cluster.ReadsCommand;
 import io.balsa.raft.benchmarks.cluster.RemoteCommand;
 import io.balsa.raft.benchmarks.cluster.RestartCommand;
+import io.balsa.raft.benchmarks.cluster.ServiceCommand;
 import io.balsa.raft.benchmarks.cluster.SnapshotCommand;
 import io.balsa.raft.benchmarks.cluster.StalledCommand;
 import io.balsa.raft.benchmarks.database.RecordsCommand;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Spec;
             ColdStartCommand.class,
             OpenLoopCommand.class,
             OverloadCommand.class,
+            ServiceCommand.class,
             ReadsCommand.class,
             RemoteCommand.class,
             CoordinationCommand.class,

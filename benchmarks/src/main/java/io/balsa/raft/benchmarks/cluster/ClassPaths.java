@@ -49,11 +49,28 @@ final class ClassPaths {
     }
 
     static boolean hasLibrary(Path entry) throws IOException {
+        return has(entry, LIBRARY);
+    }
+
+    /** Whether this is another build that lacks a file, named from the library's root package. */
+    static boolean lacks(Contender contender, String file) throws IOException {
+        if (contender.build().isEmpty()) {
+            return false;
+        }
+        for (String entry : contender.build().get().split(File.pathSeparator, -1)) {
+            if (has(Path.of(entry), LIBRARY + "/" + file)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean has(Path entry, String name) throws IOException {
         if (!Files.isRegularFile(entry) || !entry.toString().endsWith(".jar")) {
-            return Files.isDirectory(entry.resolve(LIBRARY));
+            return Files.exists(entry.resolve(name));
         }
         try (FileSystem jar = FileSystems.newFileSystem(entry)) {
-            return Files.isDirectory(jar.getPath(LIBRARY));
+            return Files.exists(jar.getPath(name));
         }
     }
 

@@ -94,10 +94,15 @@ final class ProcessGroup implements AutoCloseable {
     }
 
     private ChildProcess start(int id, Set<NodeOption> nodeOptions) throws IOException {
+        return start(id, nodeOptions, List.of());
+    }
+
+    private ChildProcess start(int id, Set<NodeOption> nodeOptions, List<String> moreFlags) throws IOException {
         String name = label + "-" + id;
         NodeProcess.ServerFiles files = new NodeProcess.ServerFiles(dir.resolve(name), options.syncDelay());
         List<String> arguments = NodeProcess.arguments(subject, id, ports, files, nodeOptions);
         List<String> flags = new ArrayList<>(options.jvm());
+        flags.addAll(moreFlags);
         if (nodeOptions.contains(NodeOption.COMPILATION_LOG)) {
             flags.add(Compilations.logFlag(compilationLog(id)));
         }
@@ -118,8 +123,13 @@ final class ProcessGroup implements AutoCloseable {
 
     /** Kills a process if it still runs, and starts another on its files. */
     ChildProcess replace(ChildProcess process) throws IOException, InterruptedException {
+        return replace(process, List.of());
+    }
+
+    /** Like {@link #replace(ChildProcess)}, with further JVM flags. */
+    ChildProcess replace(ChildProcess process, List<String> flags) throws IOException, InterruptedException {
         process.kill();
-        return start(idOf(process), nodeOptions);
+        return start(idOf(process), nodeOptions, flags);
     }
 
     Path directoryOf(ChildProcess process) {
@@ -189,10 +199,7 @@ final class ProcessGroup implements AutoCloseable {
         List<Counters> countersBefore = counters(all);
         ChildProcess.askAll(loaded, "begin");
         Seconds.sleep(seconds);
-        LoadResult result = ChildProcess.askAll(loaded, "end").stream()
-                .map(LoadResult::ofLine)
-                .reduce(LoadResult::plus)
-                .orElseThrow();
+        LoadResult result = endLoad(loaded);
         List<Counters> counters = new ArrayList<>(counters(all));
         for (int i = 0; i < all.size(); i++) {
             counters.set(i, counters.get(i).minus(countersBefore.get(i)).scaledTo(result.seconds()));
@@ -217,6 +224,14 @@ final class ProcessGroup implements AutoCloseable {
             values.keySet().removeIf(name -> name.contains("sync")); // its syncs bypass the meter
         }
         return values;
+    }
+
+    /** Ends the measurement of these processes' loads, which keep running. */
+    static LoadResult endLoad(List<ChildProcess> loaded) throws IOException {
+        return ChildProcess.askAll(loaded, "end").stream()
+                .map(LoadResult::ofLine)
+                .reduce(LoadResult::plus)
+                .orElseThrow();
     }
 
     /** Waits a limited time for compaction and JIT compilation to end, which would slow the next subject. */

@@ -6,6 +6,8 @@ import java.util.concurrent.locks.LockSupport;
 /** The time that a state machine sleeps for each command; none at first. Any thread may set it. */
 public final class ApplyCost {
 
+    private static final long MAX_CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private volatile long costNanos;
     private long oversleptNanos;
 
@@ -13,7 +15,7 @@ public final class ApplyCost {
         costNanos = TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
-    /** Called on the apply thread. A late wake-up shortens the next sleep, so that timer slack does not lower the capacity. */
+    /** Called on the apply thread. A late wake-up shortens the next sleeps, so that timer slack does not lower the capacity. */
     public void pay() {
         long nanos = costNanos;
         if (nanos == 0) {
@@ -23,6 +25,6 @@ public final class ApplyCost {
         while (end - System.nanoTime() > 0) {
             LockSupport.parkNanos(end - System.nanoTime());
         }
-        oversleptNanos = Math.min(nanos, System.nanoTime() - end);
+        oversleptNanos = Math.min(Math.max(nanos, MAX_CREDIT_NANOS), System.nanoTime() - end);
     }
 }

@@ -2,15 +2,18 @@ package io.balsa.raft.benchmarks.node;
 
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.benchmarks.load.Arrivals;
+import io.balsa.raft.benchmarks.load.BulkLoad;
 import io.balsa.raft.benchmarks.load.ClosedLoop;
 import io.balsa.raft.benchmarks.load.Load;
 import io.balsa.raft.benchmarks.load.LoadKind;
+import io.balsa.raft.benchmarks.load.Retries;
 import io.balsa.raft.benchmarks.measure.Allocations;
 import io.balsa.raft.benchmarks.measure.Machine;
 import io.balsa.raft.benchmarks.measure.SyncMeter;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +75,9 @@ public final class Conversation {
             case "memory" -> Memory.sample().toLine();
             case "end" -> load().end().toLine();
             case "outcomes" -> Objects.requireNonNull(offered.remove(words[1])).join();
+            case "bulk-load" ->
+                BulkLoad.run(Integer.parseInt(words[1]), Duration.parse(words[2]), this::write, this::read)
+                        .toLine();
             case "first-commit" -> firstCommit == null ? "" : firstCommit.answer();
             default -> carryOut(words);
         };
@@ -83,7 +89,11 @@ public final class Conversation {
                 load = loadOf(words);
                 load.start();
             }
-            case "commit" -> server.propose(command(OFFERED_BYTES)).join();
+            case "saturate" -> {
+                load = LoadKind.ASYNC.create(Integer.parseInt(words[1]), () -> Retries.untilSuccess(this::write));
+                load.start();
+            }
+            case "commit" -> write().join();
             case "offer" -> offer(words[1], Long.parseLong(words[2]), Arrivals.ofWord(words[3]));
             case "begin" -> load().begin();
             case "stop" -> load().stop();
@@ -125,14 +135,20 @@ public final class Conversation {
     /** Plays a schedule of {@code reads} or {@code writes} in the background, and skips what is due while another process leads. */
     private void offer(String kind, long startEpochMillis, Arrivals arrivals) {
         CompletableFuture<?> skipped = CompletableFuture.failedFuture(new IllegalStateException("not the leader"));
-        Supplier<CompletableFuture<?>> request = kind.equals("reads")
-                ? () -> server.read(ReadPolicy.LINEARIZABLE)
-                : () -> server.propose(command(OFFERED_BYTES));
+        Supplier<CompletableFuture<?>> request = kind.equals("reads") ? this::read : this::write;
         offered.put(
                 kind,
                 CompletableFuture.supplyAsync(
                         () -> arrivals.play(startEpochMillis, () -> server.isLeader() ? request.get() : skipped),
                         task -> new Thread(task, kind).start()));
+    }
+
+    private CompletableFuture<?> write() {
+        return server.propose(command(OFFERED_BYTES));
+    }
+
+    private CompletableFuture<?> read() {
+        return server.read(ReadPolicy.LINEARIZABLE);
     }
 
     /** Commits at least this many commands. */

@@ -8,9 +8,21 @@ public enum NodeOption {
     WHOLE_LOG,
     /** Nodes run the coordination state machine. */
     COORDINATION,
+    /** Nodes run the order service, with its rows in one value. */
+    ORDERS_IN_STATE,
+    /** Nodes run the order service, with its rows in a table. */
+    ORDERS_IN_TABLE,
+    /** Each command stores a large row in SQLite. */
+    SQLITE_ROWS,
+    /** Each command stores a large row in RocksDB. */
+    ROCKSDB_ROWS,
+    /** All commands of a process go through one session. */
+    SHARED_SESSION,
+    /** Followers forward commands to the leader. */
+    FORWARDING,
     /** A peer starts without groups, and with settings for many. */
     MANY_GROUPS,
-    /** The leader refuses commands beyond a queue of one second, at 10 ms per command. */
+    /** The leader refuses commands beyond a queue of one second. A peer assumes 10 ms per command. */
     QUEUE_LIMIT,
     /** The JVM logs its JIT compilations to a file. */
     COMPILATION_LOG,

@@ -4,7 +4,9 @@ import io.balsa.raft.BatchConfig;
 import io.balsa.raft.PipelineConfig;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.benchmarks.database.LargeRows;
 import io.balsa.raft.benchmarks.measure.SyncMeter;
+import io.balsa.raft.benchmarks.service.OrderMachine;
 import io.balsa.raft.benchmarks.support.BenchmarkTls;
 import io.balsa.raft.benchmarks.support.TimedMachine;
 import io.balsa.raft.event.EventLevel;
@@ -97,7 +99,7 @@ public final class NodeProcess {
             config.snapshots(
                     SnapshotConfig.builder().everyEntries(0).everyBytes(0).build());
         }
-        if (options.contains(NodeOption.COORDINATION)) {
+        if (options.contains(NodeOption.FORWARDING) || options.contains(NodeOption.COORDINATION)) {
             config.forwardProposals(true); // a Coordinator on a node requires it
         }
         if (options.contains(NodeOption.LARGE_COMMANDS)) {
@@ -117,6 +119,19 @@ public final class NodeProcess {
     private Server open(ServerSetup setup) throws IOException {
         if (options.contains(NodeOption.COORDINATION)) {
             return new CoordinationServer(setup);
+        }
+        if (options.contains(NodeOption.ORDERS_IN_STATE)) {
+            return new OrderServer(setup, OrderMachine.withState());
+        }
+        if (options.contains(NodeOption.ORDERS_IN_TABLE)) {
+            return new OrderServer(setup, OrderMachine.withTable());
+        }
+        Path database = dir.resolveSibling(dir.getFileName() + ".db");
+        if (options.contains(NodeOption.SQLITE_ROWS)) {
+            return new RaftServer(setup, defaults -> defaults.stateMachine(LargeRows.inSqlite(database)));
+        }
+        if (options.contains(NodeOption.ROCKSDB_ROWS)) {
+            return new RaftServer(setup, defaults -> defaults.stateMachine(LargeRows.inRocksDb(database)));
         }
         return switch (subject) {
             case BALSA, BALSA_GROWING, BALSA_DELAYED, BALSA_ONE_BY_ONE ->

@@ -2,6 +2,7 @@ package io.balsa.raft.benchmarks.node;
 
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftSession;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.benchmarks.measure.MeteredDisk;
@@ -24,6 +25,8 @@ final class RaftServer implements Server {
     private final CountingMachine machine = new CountingMachine();
     private final HttpTransport http;
     private final RaftNode node;
+    private final boolean sharesSession;
+    private @Nullable CompletableFuture<RaftSession> session;
     private @Nullable RaftEndpoint endpoint;
     private CompletableFuture<Long> submitted = CompletableFuture.completedFuture(0L);
 
@@ -33,6 +36,7 @@ final class RaftServer implements Server {
     }
 
     RaftServer(ServerSetup setup, Optional<Tls> tls, UnaryOperator<RaftNode.Builder> settings) {
+        sharesSession = setup.options().contains(NodeOption.SHARED_SESSION);
         List<Integer> ports = setup.ports();
         HttpTransport.Builder transport = HttpTransport.builder().listen("127.0.0.1:" + ports.get(setup.id() - 1));
         tls.ifPresent(transport::tls);
@@ -69,7 +73,15 @@ final class RaftServer implements Server {
 
     @Override
     public CompletableFuture<?> propose(byte[] command) {
-        return node.propose(command);
+        return sharesSession ? session().thenCompose(shared -> shared.propose(command)) : node.propose(command);
+    }
+
+    /** Opened on first use, when this node leads. */
+    private synchronized CompletableFuture<RaftSession> session() {
+        if (session == null || session.isCompletedExceptionally()) {
+            session = RaftSession.open(node.sessions());
+        }
+        return session;
     }
 
     @Override

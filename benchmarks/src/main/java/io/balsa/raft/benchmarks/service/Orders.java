@@ -1,0 +1,102 @@
+package io.balsa.raft.benchmarks.service;
+
+import io.balsa.raft.jackson.JacksonCodec;
+import io.balsa.raft.typed.Codec;
+import io.balsa.raft.typed.Protocol;
+import io.balsa.raft.typed.StateTable;
+import io.balsa.raft.typed.TypedStateMachine;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import tools.jackson.core.type.TypeReference;
+
+/** A typed state machine of orders with two lines each, in JSON. Its subclasses differ in where they keep the orders. */
+abstract class Orders extends TypedStateMachine<Orders.Change, Boolean, Long, Orders.Order> {
+
+    static final Protocol<Change, Boolean, Long, Order> PROTOCOL =
+            JacksonCodec.protocol(Change.class, Boolean.class, Long.class, Order.class);
+
+    record Line(String item, int count, long cents) {}
+
+    record Order(long id, String customer, String status, List<Line> lines) {
+
+        static Order of(long id) {
+            return new Order(
+                    id,
+                    "customer-" + id % 9973,
+                    "OPEN",
+                    List.of(new Line("item-" + id % 101, 2, 1999), new Line("item-" + id % 103, 1, 450)));
+        }
+    }
+
+    sealed interface Change {}
+
+    record Put(Order order) implements Change {}
+
+    /** Creates the orders from {@code from} up to, but not including, {@code to}. */
+    record Fill(long from, long to) implements Change {}
+
+    Orders() {
+        super(PROTOCOL);
+    }
+
+    @Override
+    protected final Boolean execute(Change change) {
+        if (change instanceof Fill fill) {
+            for (long id = fill.from(); id < fill.to(); id++) {
+                store(Order.of(id));
+            }
+        } else {
+            store(((Put) change).order());
+        }
+        return true;
+    }
+
+    abstract void store(Order order);
+
+    abstract long rows();
+
+    /** Keeps the orders in one value, which each snapshot encodes on the apply thread. */
+    static final class InState extends Orders {
+
+        private final State<TreeMap<Long, Order>> orders =
+                state(new TreeMap<>(), JacksonCodec.of(new TypeReference<>() {}));
+
+        @Override
+        void store(Order order) {
+            orders.get().put(order.id(), order);
+        }
+
+        @Override
+        protected Order read(Long id) {
+            return Objects.requireNonNull(orders.get().get(id), "no such order");
+        }
+
+        @Override
+        long rows() {
+            return orders.get().size();
+        }
+    }
+
+    /** Keeps the orders in a table. */
+    static final class InTable extends Orders {
+
+        private final StateTable<Long, Order> orders =
+                table("orders", Codec.int64(), JacksonCodec.canonical(Order.class));
+
+        @Override
+        void store(Order order) {
+            orders.put(order.id(), order);
+        }
+
+        @Override
+        protected Order read(Long id) {
+            return orders.get(id).orElseThrow();
+        }
+
+        @Override
+        long rows() {
+            return orders.size();
+        }
+    }
+}
