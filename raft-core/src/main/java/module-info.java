@@ -39,6 +39,7 @@ module io.balsa.raft {
             io.balsa.raft.testkit;
     exports io.balsa.raft.runtime.request to
             io.balsa.raft.coordination,
+            io.balsa.raft.jackson,
             io.balsa.raft.micrometer,
             io.balsa.raft.remote;
     exports io.balsa.raft.runtime.state to

@@ -17,7 +17,8 @@ import java.nio.ByteBuffer;
 public interface CommandValidator {
 
     /**
-     * Returns normally to accept the command. Anything thrown refuses it as {@link ProposalRefusedException.Reason#INVALID}.
+     * Returns normally to accept the command. Anything thrown refuses it as {@link ProposalRefusedException.Reason#INVALID},
+     * except that an {@link OutOfMemoryError}, even as a cause, refuses it as {@link ProposalRefusedException.Reason#OVERLOADED}.
      *
      * @param command a read-only view of the proposed bytes, valid during the call
      */

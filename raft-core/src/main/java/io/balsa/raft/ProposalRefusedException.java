@@ -9,13 +9,13 @@ public final class ProposalRefusedException extends RaftException {
 
     /** Why a request was refused. */
     public enum Reason {
-        /** A {@link RaftConfig} limit on pending requests was reached. Retry with backoff. */
+        /** A {@link RaftConfig} limit on pending requests was reached, or validation lacked memory. Retry with backoff. */
         OVERLOADED,
         /** The leader's disk is full and no other node has taken over. Retry with backoff. Reads still work. */
         DISK_FULL,
         /** A leadership transfer is in progress. Retry shortly, or at the next leader. */
         TRANSFER_IN_PROGRESS,
-        /** The command exceeds {@link RaftConfig#maxCommandBytes}. Do not retry. */
+        /** The command exceeds {@link RaftConfig#maxCommandBytes}, or the heap is too small to validate it. Do not retry. */
         TOO_LARGE,
         /** No leader confirmed the read in time. It can be retried at once. */
         TIMED_OUT,

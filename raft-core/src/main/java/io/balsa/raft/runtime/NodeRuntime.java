@@ -41,6 +41,7 @@ import io.balsa.raft.event.NodeEvent;
 import io.balsa.raft.event.ProblemEvent;
 import io.balsa.raft.metrics.RaftMetrics;
 import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Oversize;
@@ -492,12 +493,23 @@ public final class NodeRuntime
 
     private CompletableFuture<Applied> submit(Proposal proposal, @Nullable DeferredWakeups wakeups) {
         RunningNode current = running;
-        if (current != null
-                && commandCheck.lacksAllowance(proposal, current.replica.budgets.pending())
-                && !hasStopped()) {
-            return CompletableFuture.failedFuture(overloaded("other oversized commands are pending"));
+        ByteBudget held =
+                current != null && commandCheck.needsReservation(proposal) ? current.replica.budgets.pending() : null;
+        if (held != null && !commandCheck.reserve(proposal, held)) {
+            String reason = commandCheck.isOversized(proposal.command())
+                    ? "other oversized commands are pending"
+                    : "pending commands exceed maxPendingBytes";
+            return serve(
+                    node -> CompletableFuture.failedFuture(node.earlyRefusal().orElseGet(() -> overloaded(reason))));
         }
-        Optional<ProposalRefusedException> unfit = commandCheck.refusalOf(proposal.kind(), proposal.command());
+        Optional<ProposalRefusedException> unfit;
+        try {
+            unfit = commandCheck.refusalOf(proposal.kind(), proposal.command());
+        } finally {
+            if (held != null) {
+                held.release(proposal.sizeBytes());
+            }
+        }
         if (unfit.isPresent()) {
             meter.onRefused(unfit.get().reason());
             return CompletableFuture.failedFuture(unfit.get());

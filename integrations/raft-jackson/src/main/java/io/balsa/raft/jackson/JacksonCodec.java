@@ -364,13 +364,26 @@ public final class JacksonCodec<T> implements Codec<T> {
 
     /**
      * Also refuses a command that a snapshot might not give back: one with {@code 1e999} in an untyped document, for example, or
-     * with records nested more than 240 levels deep.
+     * with records nested more than 240 levels deep. Above 4 MiB, it first counts the tokens, and refuses a command that the heap
+     * cannot hold, alone or beside others that are being validated. A node reports that as {@code TOO_LARGE} or {@code OVERLOADED}.
      */
     @Override
     public T validate(byte[] bytes) {
+        if (bytes.length <= ValidationHeap.LARGE_BYTES || !comparesCommands()) {
+            return decodeStorable(bytes);
+        }
+        DecodedSize size = TokenCount.of(mapper, requestReader.getValueType(), bytes);
+        return ValidationHeap.OF_PROCESS.admit(bytes.length, size, () -> decodeStorable(bytes));
+    }
+
+    private boolean comparesCommands() {
+        return use == Use.REQUEST || isForValues();
+    }
+
+    private T decodeStorable(byte[] bytes) {
         // Nodes of every release that has this codec must be able to decode the command.
         T command = decode(use == Use.CANONICAL ? reader() : requestReader, bytes);
-        if ((use == Use.REQUEST || isForValues()) && command != null) {
+        if (comparesCommands() && command != null) {
             requireStorable(command, bytes.length);
         }
         return command;

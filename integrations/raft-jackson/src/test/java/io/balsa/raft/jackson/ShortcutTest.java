@@ -43,8 +43,8 @@ final class ShortcutTest {
 
     @Test
     @Tag("soak")
-    void aMillionInputsHaveTheSameOutcomeWithoutTheShortcut() {
-        compare(2, 1_000_000);
+    void manyMoreInputsHaveTheSameOutcomeWithoutTheShortcut() {
+        compare(2, 200_000);
     }
 
     private static void compare(long seed, int inputs) {

@@ -20,6 +20,12 @@ import org.jspecify.annotations.Nullable;
 /** Checks the size and validity of local and forwarded proposals before they are queued. Thread-safe. */
 public final class CommandCheck {
 
+    /** Validating a command of this size takes less memory than the stack of the thread that does it. */
+    private static final int MAX_UNRESERVED_BYTES = 16 << 10;
+
+    /** A chain of causes can be a cycle. */
+    private static final int MAX_CAUSES = 32;
+
     private final int maxCommandBytes;
     private final int oversizedBytes;
     private final NodeParts parts;
@@ -57,17 +63,14 @@ public final class CommandCheck {
         return payload.length > Oversize.ORDINARY_BYTES && isOversized(payload) && !validators.isEmpty();
     }
 
-    /** Whether an oversized command that is not too large finds its allowance in use. Each retry would otherwise be validated in vain. */
-    public boolean lacksAllowance(Proposal proposal, ByteBudget pendingBytes) {
-        int offset = proposal.kind() == EntryKind.SESSION ? SessionRequest.COMMAND_AT : 0;
-        if (!isOversized(proposal.command()) || proposal.command().length - offset > maxCommandBytes) {
-            return false;
-        }
-        boolean fits = pendingBytes.tryReserve(proposal.sizeBytes());
-        if (fits) {
-            pendingBytes.release(proposal.sizeBytes());
-        }
-        return !fits;
+    /**
+     * Whether this proposal must hold its bytes while it is validated. Decoding takes many times a command's size, and any number of
+     * threads can propose. One above the limit is refused for good, however full the budget is.
+     */
+    public boolean needsReservation(Proposal proposal) {
+        int size = proposal.command().length - (proposal.kind() == EntryKind.SESSION ? SessionRequest.COMMAND_AT : 0);
+        return size <= maxCommandBytes
+                && (isOversized(proposal.command()) || (size > MAX_UNRESERVED_BYTES && !validators.isEmpty()));
     }
 
     public boolean isOversized(byte[] payload) {
@@ -101,7 +104,7 @@ public final class CommandCheck {
                                 + " free"));
     }
 
-    /** Marks a valid proposal if it is a renewal, and reserves its bytes. Returns false if they do not fit. */
+    /** Marks a proposal if it is a renewal, and reserves its bytes. Returns false if they do not fit. */
     public boolean reserve(Proposal proposal, ByteBudget pendingBytes) {
         if (!isRenewal(proposal)) {
             return pendingBytes.tryReserve(proposal.sizeBytes());
@@ -139,10 +142,29 @@ public final class CommandCheck {
             try {
                 validator.validate(ByteBuffer.wrap(payload).slice(offset, size).asReadOnlyBuffer());
             } catch (Throwable e) { // such as a parser's stack overflow: no command may stop the leader
-                String detail = Objects.requireNonNullElseGet(e.getMessage(), e::toString);
-                return Optional.of(new ProposalRefusedException(Reason.INVALID, "invalid command: " + detail, e));
+                return Optional.of(refusalFor(e, size));
             }
         }
         return Optional.empty();
+    }
+
+    /** A lack of heap says nothing about the command's validity. Parsers and reflection wrap it in exceptions of their own. */
+    private static ProposalRefusedException refusalFor(Throwable failure, int size) {
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
+            if (cause instanceof HeapShortageException shortage) {
+                return new ProposalRefusedException(shortage.reason(), String.valueOf(shortage.getMessage()), failure);
+            }
+            if (cause instanceof OutOfMemoryError) {
+                return new ProposalRefusedException(
+                        Reason.OVERLOADED,
+                        "ran out of memory while validating a command of " + size
+                                + " bytes; if that repeats, split the command or raise the heap",
+                        failure);
+            }
+            cause = cause.getCause();
+        }
+        String detail = Objects.requireNonNullElseGet(failure.getMessage(), failure::toString);
+        return new ProposalRefusedException(Reason.INVALID, "invalid command: " + detail, failure);
     }
 }

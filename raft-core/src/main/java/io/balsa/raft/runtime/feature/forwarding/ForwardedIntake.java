@@ -218,7 +218,12 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
     private void resume(Deferred proposal) {
         ForwardedProposal request = proposal.command.request();
         CompletableFuture<Optional<ProposalRefusedException>> refusal = proposal.refusal;
-        pendingBytes.release(proposal.command.sizeBytes());
+        if (refusal == null) {
+            pendingBytes.release(proposal.command.sizeBytes());
+        } else { // a validation can outlast the leadership, and keeps its memory until it ends
+            var unused =
+                    refusal.whenComplete((verdict, malformed) -> pendingBytes.release(proposal.command.sizeBytes()));
+        }
         if (!leadsTermOf(proposal)) {
             fail(request, Reason.NOT_LEADER, core.leader().filter(id -> !id.equals(self)));
         } else if (quarantine.isImposed()) {
@@ -247,6 +252,8 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
                 LibraryFeature.FAILED_COMMANDS.isActiveAt(stamp.supported().maxLibrary()));
         if (refusal.isPresent() && refusal.get().reason() == ProposalRefusedException.Reason.INVALID) {
             refuseAsInvalid(request);
+        } else if (refusal.isPresent() && refusal.get().reason() == ProposalRefusedException.Reason.OVERLOADED) {
+            fail(request, Reason.OVERLOADED, Optional.empty());
         } else if (refusal.isPresent()
                 || check.refusalByMembers(request.command(), core.membership()).isPresent()) {
             fail(request, Reason.TOO_LARGE, Optional.empty());

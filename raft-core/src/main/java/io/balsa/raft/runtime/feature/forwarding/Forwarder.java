@@ -501,7 +501,8 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
             case TOO_LARGE ->
                 refused(
                         ProposalRefusedException.Reason.TOO_LARGE,
-                        "the command exceeds the leader's maxCommandBytes, or that of another member");
+                        "the command exceeds the leader's maxCommandBytes, or that of another member, or it does not fit"
+                                + " in the leader's heap");
         };
     }
 
