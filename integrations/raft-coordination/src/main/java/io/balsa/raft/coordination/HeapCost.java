@@ -9,12 +9,12 @@ import io.balsa.raft.coordination.Tables.RequestRow;
  */
 final class HeapCost {
 
-    static final long LEASE = 344;
+    static final long LEASE = 328;
     static final long LOCK = 88;
 
-    private static final long KEY = 160;
-    private static final long LEASED_KEY = 200;
-    private static final long REQUEST = 320;
+    private static final long KEY = 144;
+    private static final long LEASED_KEY = 184;
+    private static final long REQUEST = 304;
 
     private HeapCost() {}
 

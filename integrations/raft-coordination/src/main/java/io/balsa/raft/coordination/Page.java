@@ -47,7 +47,7 @@ final class Page {
 
     private boolean addKeys(Query.KeysAfter query) {
         String successor = query.key() + Character.MIN_VALUE;
-        for (KeyRow key : tables.image().keys().from(later(query.prefix(), successor))) {
+        for (KeyRow key : tables.keysFrom(later(query.prefix(), successor))) {
             if (!key.key().startsWith(query.prefix())) {
                 break;
             } else if (isFull()) {
@@ -59,7 +59,7 @@ final class Page {
     }
 
     private boolean addLeases(Query.LeasesBetween query) {
-        for (LeaseRow lease : tables.image().leases().from(query.first())) {
+        for (LeaseRow lease : tables.leasesFrom(query.first())) {
             if (lease.id() > query.last()) {
                 break;
             } else if (isFull()) {

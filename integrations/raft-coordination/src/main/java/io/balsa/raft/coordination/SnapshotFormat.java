@@ -40,21 +40,21 @@ final class SnapshotFormat {
         boolean hasRevocations = image.revokedLeases().size() > 0;
         out.writeInt(hasRevocations ? VERSION_WITH_REVOCATIONS : VERSION);
         out.writeLong(image.lastRevision());
-        out.writeInt(image.leases().size());
+        out.writeInt(Math.toIntExact(image.leases().size()));
         for (LeaseRow lease : image.leases().from(0L)) {
             out.writeLong(lease.id());
             out.writeLong(lease.timeToLiveMillis());
             out.writeLong(lease.deadline());
             out.writeLong(lease.highestNumber());
         }
-        out.writeInt(image.keys().size());
+        out.writeInt(Math.toIntExact(image.keys().size()));
         for (KeyRow key : image.keys().from("")) {
             writeText(out, key.key());
             writeText(out, key.value());
             out.writeLong(key.revision());
             out.writeLong(key.lease());
         }
-        out.writeInt(image.requests().size());
+        out.writeInt(Math.toIntExact(image.requests().size()));
         for (RequestRow request : image.requests().from(0L)) {
             out.writeLong(request.token());
             out.writeLong(request.lease());
@@ -63,7 +63,7 @@ final class SnapshotFormat {
             writeText(out, request.value());
         }
         if (hasRevocations) {
-            out.writeInt(image.revokedLeases().size());
+            out.writeInt(Math.toIntExact(image.revokedLeases().size()));
             for (long lease : image.revokedLeases().from(0L)) {
                 out.writeLong(lease);
             }

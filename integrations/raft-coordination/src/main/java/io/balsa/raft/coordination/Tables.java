@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.table.RowTree;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,8 +14,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state: leases, keys and lock requests, with their indexes. Only the apply thread uses it. The rows are in persistent
- * maps, so {@link #image} takes constant time. The indexes are derived from the rows, and hash maps are never iterated.
+ * The replicated state: leases, keys and lock requests, with their indexes. Only the apply thread uses it. The rows are in copy-on-write
+ * trees, so {@link #image} takes constant time. The indexes are derived from the rows, and hash maps are never iterated.
  */
 final class Tables {
 
@@ -47,10 +48,10 @@ final class Tables {
     /** All rows at one moment, which any thread may read. */
     record Image(
             long lastRevision,
-            PersistentMap<Long, LeaseRow> leases,
-            PersistentMap<String, KeyRow> keys,
-            PersistentMap<Long, RequestRow> requests,
-            PersistentMap<Long, Long> revokedLeases) {}
+            RowTree<Long, LeaseRow> leases,
+            RowTree<String, KeyRow> keys,
+            RowTree<Long, RequestRow> requests,
+            RowTree<Long, Long> revokedLeases) {}
 
     private static final class Owned {
         private final NavigableSet<String> keys = new TreeSet<>();
@@ -58,10 +59,10 @@ final class Tables {
     }
 
     private long lastRevision;
-    private PersistentMap<Long, LeaseRow> leases = new PersistentMap<>();
-    private PersistentMap<String, KeyRow> keys = new PersistentMap<>();
-    private PersistentMap<Long, RequestRow> requests = new PersistentMap<>();
-    private PersistentMap<Long, Long> revokedLeases = new PersistentMap<>(); // each id maps to itself
+    private final RowTree<Long, LeaseRow> leases = new RowTree<>();
+    private final RowTree<String, KeyRow> keys = new RowTree<>();
+    private final RowTree<Long, RequestRow> requests = new RowTree<>();
+    private final RowTree<Long, Long> revokedLeases = new RowTree<>(); // each id maps to itself
 
     private final NavigableSet<LeaseRow> byDeadline =
             new TreeSet<>(Comparator.comparingLong(LeaseRow::deadline).thenComparingLong(LeaseRow::id));
@@ -75,7 +76,7 @@ final class Tables {
     }
 
     Image image() {
-        return new Image(lastRevision, leases, keys, requests, revokedLeases);
+        return new Image(lastRevision, leases.capture(), keys.capture(), requests.capture(), revokedLeases.capture());
     }
 
     /** The revision or token for the command at this index: the index, unless the state came from a cluster with a longer log. */
@@ -95,12 +96,16 @@ final class Tables {
     // --- leases ---
 
     int leaseCount() {
-        return leases.size();
+        return Math.toIntExact(leases.size());
     }
 
     @Nullable
     LeaseRow lease(long id) {
         return leases.get(id);
+    }
+
+    Iterable<LeaseRow> leasesFrom(long id) {
+        return leases.from(id);
     }
 
     @Nullable
@@ -116,7 +121,7 @@ final class Tables {
             byDeadline.remove(old);
         }
         byDeadline.add(lease);
-        leases = leases.with(lease.id(), lease);
+        leases.put(lease.id(), lease);
     }
 
     boolean isRevoked(long lease) {
@@ -124,7 +129,7 @@ final class Tables {
     }
 
     void markRevoked(long lease) {
-        revokedLeases = revokedLeases.with(lease, lease);
+        revokedLeases.put(lease, lease);
     }
 
     /** Removes a lease with its keys and lock requests, and returns the number of rows removed. */
@@ -135,8 +140,8 @@ final class Tables {
         List.copyOf(owned.requestsByNumber.values()).forEach(this::removeRequest);
         byLease.remove(lease.id());
         byDeadline.remove(lease);
-        leases = leases.without(lease.id());
-        revokedLeases = revokedLeases.without(lease.id());
+        leases.remove(lease.id());
+        revokedLeases.remove(lease.id());
         return rows;
     }
 
@@ -147,7 +152,7 @@ final class Tables {
     // --- keys ---
 
     int keyCount() {
-        return keys.size();
+        return Math.toIntExact(keys.size());
     }
 
     int keyCountOf(long lease) {
@@ -157,6 +162,10 @@ final class Tables {
     @Nullable
     KeyRow key(String key) {
         return keys.get(key);
+    }
+
+    Iterable<KeyRow> keysFrom(String key) {
+        return keys.from(key);
     }
 
     /** The keys with this prefix in order, or null if they exceed the limits of an answer. */
@@ -178,9 +187,10 @@ final class Tables {
     }
 
     void putKey(KeyRow row) {
-        String key = row.key();
-        unindexKey(key);
-        keys = keys.with(key, row);
+        KeyRow old = unindexKey(row.key());
+        String key =
+                old == null ? row.key() : old.key(); // the tree keeps its string, so a new one would be a second copy
+        keys.put(key, old == null ? row : new KeyRow(key, row.value(), row.revision(), row.lease(), row.bytes()));
         storedBytes += row.bytes();
         keyAndRequestHeapBytes += HeapCost.of(row);
         if (row.lease() != Operation.NO_LEASE) {
@@ -190,10 +200,11 @@ final class Tables {
 
     void removeKey(String key) {
         unindexKey(key);
-        keys = keys.without(key);
+        keys.remove(key);
     }
 
-    private void unindexKey(String key) {
+    /** Returns the key's row, if any. */
+    private @Nullable KeyRow unindexKey(String key) {
         KeyRow old = keys.get(key);
         if (old != null) {
             storedBytes -= old.bytes();
@@ -202,12 +213,13 @@ final class Tables {
                 ownedBy(old.lease()).keys.remove(key);
             }
         }
+        return old;
     }
 
     // --- lock requests ---
 
     int requestCount() {
-        return requests.size();
+        return Math.toIntExact(requests.size());
     }
 
     int requestCountOf(long lease) {
@@ -244,7 +256,7 @@ final class Tables {
     }
 
     void addRequest(RequestRow row) {
-        requests = requests.with(row.token(), row);
+        requests.put(row.token(), row);
         queues.computeIfAbsent(row.name(), name -> new TreeMap<>()).put(row.token(), row);
         ownedBy(row.lease()).requestsByNumber.put(row.number(), row);
         storedBytes += row.bytes();
@@ -252,7 +264,7 @@ final class Tables {
     }
 
     void removeRequest(RequestRow row) {
-        requests = requests.without(row.token());
+        requests.remove(row.token());
         NavigableMap<Long, RequestRow> queue = Objects.requireNonNull(queues.get(row.name()));
         queue.remove(row.token());
         if (queue.isEmpty()) {
