@@ -172,6 +172,8 @@ public final class Simulation<M extends StateMachine> {
      * Enables state comparison, which finds differences that no result shows. Near the end of a run, all servers catch
      * up. Each must then have the same state as a new state machine that replays the log.
      *
+     * <p>The tables of a {@code TypedStateMachine} are always compared, so this function need not return them.
+     *
      * @param state a read-only function whose result has {@code equals} or is an array. An exception ends the run and
      *     is reported
      */

@@ -8,6 +8,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.table.TableProbe;
 import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.transport.Transport;
 import io.balsa.raft.typed.ServiceChannel;
@@ -219,7 +220,8 @@ public final class RaftCluster<S extends StateMachine>
             kill(id);
         }
         Transport transport = network().transport();
-        S stateMachine = stateMachines.apply(id);
+        // Under a probe, a table refuses a row that cannot be restored, although the test may take no snapshot.
+        S stateMachine = TableProbe.construct(() -> stateMachines.apply(id), (machine, name, rows) -> {});
         RaftNode.Builder builder = RaftNode.builder()
                 .cluster("test")
                 .id(id)

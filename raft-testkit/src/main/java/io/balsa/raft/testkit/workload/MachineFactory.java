@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.table.TableProbe;
 import io.balsa.raft.testkit.SimulationFailure.Kind;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ final class MachineFactory<M extends StateMachine> {
     private final Application<M> application;
     private final Resources resources;
     private final List<WeakReference<M>> created = new ArrayList<>();
+    private final ComparedTables tables = new ComparedTables();
 
     MachineFactory(Application<M> application, Resources resources) {
         this.resources = resources;
@@ -28,7 +30,7 @@ final class MachineFactory<M extends StateMachine> {
     M create() {
         M machine;
         try {
-            machine = application.machines().get();
+            machine = TableProbe.construct(application.machines(), tables);
         } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
             throw UserFault.of(Kind.SUPPLIER, "the supplier of state machines threw " + e)
                     .withCause(e);
@@ -61,8 +63,12 @@ final class MachineFactory<M extends StateMachine> {
         return reference.get() == machine;
     }
 
-    /** A state machine's state, if states are compared. */
+    /** A state machine's tables and the state that the test chose. Empty if there is neither. */
     Optional<Object> stateOf(M machine) {
+        return tables.addTo(chosenStateOf(machine), machine);
+    }
+
+    private Optional<Object> chosenStateOf(M machine) {
         return application.state().map(state -> {
             try {
                 return Objects.requireNonNull(state.apply(machine), "the state is null");

@@ -1,0 +1,87 @@
+package io.balsa.raft.testkit.workload;
+
+import io.balsa.raft.table.TableProbe;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The tables that the state machines of a run have declared, as a part of their compared states. */
+final class ComparedTables implements TableProbe.Listener {
+
+    private record Table(WeakReference<Object> machine, String name, Iterable<Map.Entry<Comparable<?>, byte[]>> rows) {}
+
+    private final List<Table> tables = new ArrayList<>();
+
+    @Override
+    public void declared(Object machine, String name, Iterable<Map.Entry<Comparable<?>, byte[]>> rows) {
+        tables.removeIf(table -> table.machine.refersTo(null));
+        tables.add(new Table(new WeakReference<>(machine), name, rows));
+    }
+
+    /** Combines the state that the test chose with a copy of this state machine's tables, if it declares any. */
+    Optional<Object> addTo(Optional<Object> chosen, Object machine) {
+        SortedMap<String, List<Row>> copies = new TreeMap<>();
+        for (Table table : tables) {
+            if (table.machine.refersTo(machine)) {
+                List<Row> rows = new ArrayList<>();
+                table.rows.forEach(row -> rows.add(new Row(row.getKey(), row.getValue())));
+                copies.put(table.name, rows);
+            }
+        }
+        return copies.isEmpty() ? chosen : Optional.of(new State(chosen, copies));
+    }
+
+    private record State(Optional<Object> chosen, SortedMap<String, List<Row>> tables) {
+
+        /** The chosen state may be an array. */
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof State state
+                    && tables.equals(state.tables)
+                    && Objects.deepEquals(chosen.orElse(null), state.chosen.orElse(null));
+        }
+
+        @Override
+        public int hashCode() {
+            return tables.hashCode();
+        }
+
+        @Override
+        public String toString() {
+            return chosen.map(state -> MachineFactory.format(state) + " and ").orElse("") + "the tables " + tables;
+        }
+    }
+
+    /** A row, whose key need not have {@code equals}. */
+    private static final class Row {
+        private final Comparable<Object> key;
+        private final byte[] value;
+
+        @SuppressWarnings("unchecked") // it is compared only with the keys of the same table
+        Row(Comparable<?> key, byte[] value) {
+            this.key = (Comparable<Object>) key;
+            this.value = value;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Row row && key.compareTo(row.key) == 0 && Arrays.equals(value, row.value);
+        }
+
+        @Override
+        public int hashCode() {
+            return Arrays.hashCode(value);
+        }
+
+        @Override
+        public String toString() {
+            return key + "=" + ByteFormat.of(value);
+        }
+    }
+}
