@@ -35,6 +35,7 @@ nav:
   - Guides:
       - guides/state-machine.md
       - guides/migrating.md
+      - guides/tables.md
       - guides/json-codec.md
       - guides/log-time.md
       - guides/watches.md
@@ -113,5 +114,6 @@ nav:
           - adr/databases.md
           - adr/sqlite.md
           - adr/json-codec.md
+          - adr/tables.md
           - adr/spring-and-kvstore.md
           - adr/testing.md

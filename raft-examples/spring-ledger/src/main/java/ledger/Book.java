@@ -1,9 +1,11 @@
 package ledger;
 
-import java.util.TreeMap;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /** The business logic: account balances in cents. */
-record Book(TreeMap<String, Long> balances) {
+record Book(Function<String, Optional<Long>> load, BiConsumer<String, Long> store) {
 
     sealed interface Entry {}
 
@@ -12,10 +14,6 @@ record Book(TreeMap<String, Long> balances) {
     record Transfer(String from, String to, long cents) implements Entry {}
 
     record CollectFees() implements Entry {}
-
-    Book() {
-        this(new TreeMap<>());
-    }
 
     /** Returns whether the entry was accepted. */
     boolean post(Entry entry) {
@@ -26,19 +24,19 @@ record Book(TreeMap<String, Long> balances) {
         if (balance(transfer.from()) < transfer.cents() || !credit(transfer.to(), transfer.cents())) {
             return false;
         }
-        balances.merge(transfer.from(), -transfer.cents(), Long::sum);
+        store.accept(transfer.from(), balance(transfer.from()) - transfer.cents());
         return true;
     }
 
     long balance(String account) {
-        return account == null ? 0 : balances.getOrDefault(account, 0L);
+        return account == null ? 0 : load.apply(account).orElse(0L);
     }
 
     private boolean credit(String account, long cents) {
         if (account == null || cents <= 0 || cents > Long.MAX_VALUE - balance(account)) {
             return false;
         }
-        balances.merge(account, cents, Long::sum);
+        store.accept(account, balance(account) + cents);
         return true;
     }
 }

@@ -25,7 +25,7 @@ class Ledger {
 
     @Bean
     static StateMachine book() {
-        return PROTOCOL.stateMachine(new Book(), JacksonCodec.of(Book.class), Book::post, Book::balance);
+        return new Accounts();
     }
 
     @Bean

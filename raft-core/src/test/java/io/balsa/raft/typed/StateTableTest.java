@@ -9,6 +9,9 @@ import static io.balsa.raft.typed.TableMachines.written;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.FileCapture;
+import io.balsa.raft.FileSnapshots;
+import io.balsa.raft.SnapshotFiles;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.typed.TableMachines.Bare;
 import io.balsa.raft.typed.TableMachines.OneTable;
@@ -74,7 +77,6 @@ class StateTableTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // the mistake under test
     void nullIsRefusedEvenByAnEmptyTable() {
         assertThatThrownBy(() -> rows.get(null)).hasMessage("key");
         assertThatThrownBy(() -> rows.remove(null)).hasMessage("key");
@@ -178,6 +180,21 @@ class StateTableTest {
 
         assertThatThrownBy(OwnWriter::new).hasMessageContaining("would leave out table names");
         assertThatThrownBy(OwnField::new).hasMessageContaining("would leave out table names");
+    }
+
+    @Test
+    void fileSetThatWouldLeaveTheRowsOutIsRefused() {
+        class OwnFiles extends Tables implements FileSnapshots {
+            @Override
+            public FileCapture capture() {
+                throw new AssertionError("never constructed");
+            }
+
+            @Override
+            public void restore(SnapshotFiles files) {}
+        }
+
+        assertThatThrownBy(OwnFiles::new).hasMessageContaining("would leave out table names");
     }
 
     @Test

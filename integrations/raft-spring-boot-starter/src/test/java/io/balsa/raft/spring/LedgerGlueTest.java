@@ -43,6 +43,8 @@ class LedgerGlueTest {
     @DisplayName("contains the Java code that the guide shows, apart from what other tests run")
     void guideQuotesIt() throws IOException {
         String source = Files.readString(BUSINESS_LOGIC.resolveSibling("Ledger.java"))
+                + Files.readString(BUSINESS_LOGIC.resolveSibling("Accounts.java"))
+                        .replaceAll("(?s)// A new service needs nothing below.*", "}")
                 + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/HostClusterTest.java"))
                 + Files.readString(BILLING)
                 + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/StarterLockRegistryTest.java"))

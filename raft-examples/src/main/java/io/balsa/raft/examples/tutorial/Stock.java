@@ -1,8 +1,12 @@
 package io.balsa.raft.examples.tutorial;
 
 import io.balsa.raft.jackson.JacksonCodec;
+import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
+import io.balsa.raft.typed.StateTable;
 import io.balsa.raft.typed.TypedStateMachine;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.TreeMap;
 import tools.jackson.core.type.TypeReference;
 
@@ -14,8 +18,8 @@ final class Stock extends TypedStateMachine<Stock.Change, Boolean, String, Long>
     static final Protocol<Change, Boolean, String, Long> PROTOCOL =
             JacksonCodec.protocol(Change.class, Boolean.class, String.class, Long.class);
 
-    private final State<TreeMap<String, Long>> counts =
-            state(new TreeMap<>(), JacksonCodec.of(new TypeReference<>() {}));
+    private final StateTable<String, Long> counts =
+            table("counts", JacksonCodec.canonical(String.class), Codec.int64());
 
     Stock() {
         super(PROTOCOL);
@@ -34,12 +38,23 @@ final class Stock extends TypedStateMachine<Stock.Change, Boolean, String, Long>
         if (count < 0) {
             return false;
         }
-        counts.get().put(change.item(), count);
+        counts.put(change.item(), count);
         return true;
     }
 
     @Override
     protected Long read(String item) {
-        return counts.get().getOrDefault(item, 0L);
+        return counts.get(item).orElse(0L);
+    }
+
+    // A new service needs nothing below. It reads the snapshots of releases in which this example kept a map.
+
+    private final State<TreeMap<String, Long>> map = state(new TreeMap<>(), JacksonCodec.of(new TypeReference<>() {}));
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+        super.restore(in);
+        map.get().forEach(counts::put);
+        map.get().clear();
     }
 }

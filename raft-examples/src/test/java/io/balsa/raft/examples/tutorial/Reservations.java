@@ -1,21 +1,29 @@
 package io.balsa.raft.examples.tutorial;
 
 import io.balsa.raft.jackson.JacksonCodec;
+import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
+import io.balsa.raft.typed.StateTable;
 import io.balsa.raft.typed.TimedTypedStateMachine;
-import java.util.TreeMap;
-import tools.jackson.core.type.TypeReference;
 
 /** A command reserves a seat for some time, and a query returns whether a seat is reserved. */
 final class Reservations extends TimedTypedStateMachine<Reservations.Reserve, Boolean, Integer, Boolean> {
 
     record Reserve(int seat, int millis) {}
 
+    record Due(long time, int seat) implements Comparable<Due> {
+        @Override
+        public int compareTo(Due other) {
+            return time != other.time ? Long.compare(time, other.time) : Integer.compare(seat, other.seat);
+        }
+    }
+
     static final Protocol<Reserve, Boolean, Integer, Boolean> PROTOCOL =
             JacksonCodec.protocol(Reserve.class, Boolean.class, Integer.class, Boolean.class);
 
-    private final State<TreeMap<Integer, Long>> deadlines =
-            state(new TreeMap<>(), JacksonCodec.of(new TypeReference<>() {}));
+    private final StateTable<Integer, Long> deadlines =
+            table("deadlines", JacksonCodec.canonical(Integer.class), Codec.int64());
+    private final StateTable<Due, String> byTime = table("by-time", JacksonCodec.canonical(Due.class), Codec.utf8());
 
     Reservations() {
         super(PROTOCOL);
@@ -23,21 +31,36 @@ final class Reservations extends TimedTypedStateMachine<Reservations.Reserve, Bo
 
     @Override
     protected Boolean execute(Reserve reserve) {
-        return deadlines.get().putIfAbsent(reserve.seat(), now() + reserve.millis()) == null;
+        if (deadlines.contains(reserve.seat())) {
+            return false;
+        }
+        long deadline = now() + reserve.millis();
+        deadlines.put(reserve.seat(), deadline);
+        byTime.put(new Due(deadline, reserve.seat()), "");
+        return true;
     }
 
     @Override
     public long nextDeadline() {
-        return deadlines.get().values().stream().min(Long::compare).orElse(NO_DEADLINE);
+        return byTime.size() == 0
+                ? NO_DEADLINE
+                : byTime.iterator().next().getKey().time();
     }
 
     @Override
     protected void expire() {
-        deadlines.get().values().removeIf(deadline -> deadline <= now());
+        for (var row : byTime) {
+            Due due = row.getKey();
+            if (due.time() > now()) {
+                break;
+            }
+            byTime.remove(due);
+            deadlines.remove(due.seat());
+        }
     }
 
     @Override
     protected Boolean read(Integer seat) {
-        return deadlines.get().containsKey(seat);
+        return deadlines.contains(seat);
     }
 }

@@ -7,7 +7,6 @@ final class StockSimulation {
     public static void main(String[] args) {
         Simulation.of(Stock::new)
                 .commands(random -> Stock.PROTOCOL.commands().encode(new Stock.Change("apples", random.nextInt(-9, 9))))
-                .state(stock -> stock.read("apples"))
                 .seeds(1, 10)
                 .run()
                 .assertPassed();

@@ -36,7 +36,7 @@ class TutorialTest {
     void matchesTheSources() {
         assertThat(PAGE.code())
                 .satisfiesExactly(
-                        block -> assertThat(block).isEqualTo(source("main", "Stock")),
+                        block -> assertThat(block).isEqualTo(stockOfANewService()),
                         block -> assertThat(block).isEqualTo(source("main", "StockServer")),
                         block ->
                                 assertThat(source("test", "StockFragmentsTest")).contains(block),
@@ -45,6 +45,13 @@ class TutorialTest {
                                 assertThat(source("test", "StockFragmentsTest")).contains(block),
                         block -> assertThat(block).isEqualTo(source("test", "StockTest")),
                         block -> assertThat(block).isEqualTo(source("test", "StockSimulation")));
+    }
+
+    /** The source without the members that read old snapshots, and without their imports. */
+    private static String stockOfANewService() {
+        return Page.words(Page.source("main", "tutorial/Stock.java")
+                .replaceAll("(?s)// A new service needs nothing below.*", "}")
+                .replaceAll("import .*[.](IOException|InputStream|TreeMap|TypeReference);", ""));
     }
 
     private static String source(String tree, String name) {
