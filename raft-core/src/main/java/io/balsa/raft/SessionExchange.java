@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.async.LocalChannel;
 import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.session.FailureMessage;
@@ -93,8 +94,7 @@ final class SessionExchange {
         CompletableFuture<byte[]> answer;
         try {
             answer = Objects.requireNonNull(
-                    SessionQueues.discover(asker::onReached, () -> channel().propose(request.get())),
-                    "the session channel returned null");
+                    SessionQueues.discover(asker::onReached, this::propose), "the session channel returned null");
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
@@ -106,6 +106,13 @@ final class SessionExchange {
                 onFailed(causeOf(failure));
             }
         });
+    }
+
+    private CompletableFuture<byte[]> propose() {
+        SessionChannel channel = channel();
+        return channel instanceof LocalChannel node
+                ? node.proposeUnshared(request.get())
+                : channel.propose(request.get());
     }
 
     private void onAnswered(byte[] bytes) {

@@ -44,7 +44,6 @@ import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NodeParts;
-import io.balsa.raft.runtime.agent.Oversize;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Startup;
@@ -61,6 +60,7 @@ import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.Diagnosable;
 import io.balsa.raft.runtime.request.NodeRequests;
+import io.balsa.raft.runtime.request.NodeSessionChannel;
 import io.balsa.raft.runtime.request.Patience;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.RemoteIntake;
@@ -74,7 +74,6 @@ import io.balsa.raft.runtime.telemetry.Meter;
 import io.balsa.raft.runtime.telemetry.QueueGauges;
 import io.balsa.raft.runtime.telemetry.StateMeter;
 import io.balsa.raft.runtime.telemetry.StoppedView;
-import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
@@ -693,17 +692,14 @@ public final class NodeRuntime
 
         @Override
         public SessionChannel sessions() {
-            return request -> {
+            return new NodeSessionChannel(request -> {
                 sessionQueues.onRequest();
                 Patience patience = WrappedCalls.remotePatience();
-                // The channel owns the request, so the copy only guards against a caller's mistake.
-                boolean isCostly = request.length > Oversize.ORDINARY_BYTES + SessionRequest.COMMAND_AT;
-                byte[] own = isCostly ? request : request.clone();
                 Proposal proposal = patience != null
-                        ? remote(own, patience)
-                        : new Proposal(EntryKind.SESSION, own, completion.forCaller());
+                        ? remote(request, patience)
+                        : new Proposal(EntryKind.SESSION, request, completion.forCaller());
                 return map(submit(proposal, null), Applied::result);
-            };
+            });
         }
 
         @Override

@@ -1,0 +1,12 @@
+package io.balsa.raft.async;
+
+import java.util.concurrent.CompletableFuture;
+
+/** A session channel that leads straight into a node. It is a class, so that an application's proxy of a channel is never taken for one. */
+public abstract class LocalChannel {
+
+    protected LocalChannel() {}
+
+    /** Proposes a request without copying it. No application code may hold the array. */
+    public abstract CompletableFuture<byte[]> proposeUnshared(byte[] request);
+}

@@ -1,0 +1,30 @@
+package io.balsa.raft.runtime.request;
+
+import io.balsa.raft.SessionChannel;
+import io.balsa.raft.async.LocalChannel;
+import io.balsa.raft.runtime.agent.Oversize;
+import io.balsa.raft.session.SessionRequest;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** A node's own session channel. */
+public final class NodeSessionChannel extends LocalChannel implements SessionChannel {
+
+    private final Function<byte[], CompletableFuture<byte[]>> submit;
+
+    public NodeSessionChannel(Function<byte[], CompletableFuture<byte[]>> submit) {
+        this.submit = submit;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> proposeUnshared(byte[] request) {
+        return submit.apply(request);
+    }
+
+    /** The channel owns the request, so the copy only guards against a caller's mistake. */
+    @Override
+    public CompletableFuture<byte[]> propose(byte[] request) {
+        boolean isCostly = request.length > Oversize.ORDINARY_BYTES + SessionRequest.COMMAND_AT;
+        return proposeUnshared(isCostly ? request : request.clone());
+    }
+}
