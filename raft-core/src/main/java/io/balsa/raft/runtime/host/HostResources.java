@@ -16,15 +16,14 @@ record HostResources(
         Workers workers,
         Multiplexer network,
         Hosting.Budgets budgets,
-        SessionQueues sessionQueues,
         ElectionTurns elections,
         TransferSlots transfers,
         AtomicBoolean draining,
         Totals totals,
         Inbox<Runnable> commitRecords) {
 
-    /** What all groups have applied and measured, including the groups that have left. */
-    record Totals(LongAdder applied, Durations durations) {}
+    /** What all groups have applied, measured and queued, including the groups that have left. */
+    record Totals(LongAdder applied, Durations durations, SessionQueues sessionQueues) {}
 
     static HostResources of(HostParts parts, Seams seams) {
         long timeoutNanos = parts.config().electionTimeout().toNanos();
@@ -40,7 +39,6 @@ record HostResources(
                 workers,
                 new Multiplexer(parts, seams, bundler, workers.consensus),
                 Hosting.Budgets.ofHost(parts.config()),
-                new SessionQueues(parts.config().maxQueueDelay(), seams.clock()::nanoTime),
                 new ElectionTurns(parts.limits().elections(), timeoutNanos, seams.clock()),
                 new TransferSlots(
                         parts.limits().transfersPerPeer(),
@@ -48,7 +46,10 @@ record HostResources(
                         timeoutNanos * 3 / 4,
                         seams.clock()),
                 new AtomicBoolean(),
-                new Totals(new LongAdder(), new Durations()),
+                new Totals(
+                        new LongAdder(),
+                        new Durations(),
+                        new SessionQueues(parts.config().maxQueueDelay(), seams.clock()::nanoTime)),
                 new Inbox<>());
     }
 }

@@ -216,7 +216,7 @@ final class HostedGroup implements Hosting {
 
     @Override
     public SessionQueues sessionQueues() {
-        return host.sessionQueues();
+        return host.totals().sessionQueues();
     }
 
     @Override
