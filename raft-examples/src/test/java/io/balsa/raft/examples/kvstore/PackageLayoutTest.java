@@ -42,11 +42,20 @@ final class PackageLayoutTest {
                         entry("load", List.of("support")),
                         entry("report", List.of("measure")),
                         entry("coordination", List.of("support", "load")),
-                        entry("node", List.of("support", "measure", "load", "coordination")),
+                        entry("service", List.of("load")),
+                        entry("node", List.of("support", "measure", "load", "coordination", "service")),
                         entry("database", List.of("support", "measure", "load", "report", "node")),
                         entry(
                                 "cluster",
-                                List.of("support", "measure", "load", "report", "coordination", "node", "database")),
+                                List.of(
+                                        "support",
+                                        "measure",
+                                        "load",
+                                        "report",
+                                        "coordination",
+                                        "service",
+                                        "node",
+                                        "database")),
                         entry("page", List.of("report")),
                         entry("round", List.of("support", "measure")),
                         entry("transport", List.of("support", "measure", "report"))));
