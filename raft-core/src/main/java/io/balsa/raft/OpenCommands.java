@@ -39,6 +39,8 @@ final class OpenCommands {
     private long queuedOversizedBytes;
     private volatile @Nullable SessionQueues shared; // null until a request has reached a node of this process
     private long nextSequence;
+    private long heldUpSequence; // the latest command that was queued behind a late command
+    private long firstSparedSequence; // the first command that arrived during the current draining
     private boolean isDraining;
     private volatile boolean ended;
 
@@ -75,13 +77,35 @@ final class OpenCommands {
         BooleanSupplier isLate = limits == null || (hasPlace && OversizedTurns.isOversized(command))
                 ? SessionQueues.NEVER_LATE
                 : limits.beginWait();
+        if (!hasPlace && !isLate.equals(SessionQueues.NEVER_LATE) && isWindowLate()) {
+            heldUpSequence = nextSequence;
+        }
         return Optional.of(
                 put(OpenCommand.first(nextSequence++, command, isQueued ? Phase.QUEUED : Phase.IN_FLIGHT, isLate)));
     }
 
-    /** Whether commands wait for a place in the window. */
-    synchronized boolean hasQueued() {
-        return !queued.isEmpty();
+    /** Whether new commands keep queueing behind late commands. That is not so after a single burst. */
+    synchronized boolean holdsUpArrivals() {
+        return queued.contains(heldUpSequence);
+    }
+
+    /** Whether the oldest command in the window that has a time limit is late. */
+    private boolean isWindowLate() {
+        return open.values().stream()
+                .limit(RaftSession.MAX_UNACKNOWLEDGED)
+                .map(OpenCommand::isLate)
+                .filter(isLate -> !isLate.equals(SessionQueues.NEVER_LATE))
+                .limit(1)
+                .anyMatch(BooleanSupplier::getAsBoolean);
+    }
+
+    private OpenCommand oldest() {
+        return open.values().iterator().next();
+    }
+
+    /** Whether the draining thread should refuse this command. It spares later arrivals, which could otherwise keep it busy without end. */
+    synchronized boolean isOverdue(OpenCommand command) {
+        return command.sequence() < firstSparedSequence && command.isLate().getAsBoolean();
     }
 
     /** Adopts the limits of the node that a request has reached, and moves the queue's bytes to that node's budget. */
@@ -141,7 +165,7 @@ final class OpenCommands {
 
     /** Whether only the caller can bring this number into the window, so that waiting might never end. */
     private boolean isBlocked(long sequence) {
-        return !isInWindow(sequence) && open.values().iterator().next().phase() == Phase.LEFT_BEHIND;
+        return !isInWindow(sequence) && oldest().phase() == Phase.LEFT_BEHIND;
     }
 
     /** Whether the calling thread has become the one that drains. It must then {@link #dequeue} until nothing is returned. */
@@ -150,6 +174,7 @@ final class OpenCommands {
             return false;
         }
         isDraining = true;
+        firstSparedSequence = nextSequence;
         return true;
     }
 
@@ -165,10 +190,7 @@ final class OpenCommands {
         }
         while (!queued.isEmpty()) {
             long first = queued.first();
-            if (!ended
-                    && !isInWindow(first)
-                    && !isBlocked(first)
-                    && !get(first).isLate().getAsBoolean()) {
+            if (!ended && !isInWindow(first) && !isBlocked(first) && !isOverdue(get(first))) {
                 break;
             }
             if (!withdrawIfCancelled(first)) {
@@ -214,9 +236,7 @@ final class OpenCommands {
         if (ahead.isPresent()) {
             return Optional.of(get(ahead.getAsLong()).answer());
         }
-        return isInWindow(sequence)
-                ? Optional.empty()
-                : Optional.of(open.values().iterator().next().answer());
+        return isInWindow(sequence) ? Optional.empty() : Optional.of(oldest().answer());
     }
 
     /** The session was ended or has expired, so queued commands have nothing to wait for. */

@@ -37,7 +37,7 @@ import java.util.function.Supplier;
  * <p>If the channel calls a node or a remote client on the same thread, two more limits apply. All sessions of that node, host or client
  * share a quarter of the heap for their queues; beyond that, each session keeps a small share. A queued command that has not started within
  * {@link RaftConfig#maxQueueDelay} is refused as {@code OVERLOADED}; the session checks that time at each proposal and each reply. While
- * commands are queued, the session also stops retrying a command that the node still refuses as {@code OVERLOADED} after that time.
+ * new commands keep queueing, the session also stops retrying a command that the node still refuses as {@code OVERLOADED} after that time.
  *
  * <p><b>Large commands.</b> Commands above 4 MiB have the queue's limit a second time, and one of them always fits. The same limit applies
  * to those in flight, because a node would refuse more. The others wait for their turn, and smaller commands overtake them.
@@ -292,7 +292,7 @@ public final class RaftSession {
     private void onDequeued(OpenCommand command) {
         if (commands.hasEnded()) {
             onRefused(command, SessionRefusal.SESSION_EXPIRED, command.mayBeApplied());
-        } else if (command.isLate().getAsBoolean()) {
+        } else if (commands.isOverdue(command)) {
             giveUp(command, late(), command.mayBeApplied());
         } else if (commands.isInWindow(command.sequence())) {
             send(command);
@@ -338,7 +338,7 @@ public final class RaftSession {
                 drainQueue(); // in an outage, nothing else may refuse the late commands
                 // A late command's retries would keep the window from moving, and make the queued commands late too.
                 return mayBeApplied
-                        || !(isOverload(failure) && command.isLate().getAsBoolean() && commands.hasQueued());
+                        || !(isOverload(failure) && command.isLate().getAsBoolean() && commands.holdsUpArrivals());
             }
         };
         new SessionExchange(route, retry, request, command.mayBeApplied(), asker, command.answer()).attempt();

@@ -336,6 +336,45 @@ class SessionQueueTest {
     }
 
     @Test
+    void keepsRetryingTheLateCommandsOfOneBurst() {
+        RaftSession limited = openAt(limits(LIMIT, 1 << 20), SessionRetry.times(5));
+        List<CompletableFuture<Applied>> window = propose(limited, MAX_UNACKNOWLEDGED);
+        nowNanos += LIMIT.toNanos() / 10;
+        var unused = limited.propose(bytes("queued"));
+        nowNanos += LIMIT.toNanos();
+
+        inFlight.removeLast()
+                .reply()
+                .completeExceptionally(
+                        new ProposalRefusedException(ProposalRefusedException.Reason.OVERLOADED, "busy"));
+        replyToAll();
+
+        assertThat(window).allSatisfy(answer -> assertThat(answer).isCompleted());
+    }
+
+    @Test
+    void releasesAReplysThreadAlthoughLateCommandsKeepArriving() {
+        RaftSession limited = openAt(limits(LIMIT, 1 << 20), SessionRetry.never());
+        propose(limited, MAX_UNACKNOWLEDGED);
+        proposeLateUntilServed(limited, 100);
+
+        reply(inFlight.removeLast());
+
+        assertThat(limited.nextSequence()).isEqualTo(MAX_UNACKNOWLEDGED + 3);
+        replyToAll();
+        assertThat(limited.unresolved()).isEmpty();
+    }
+
+    private void proposeLateUntilServed(RaftSession limited, int tries) {
+        var unused = limited.propose(bytes("late")).whenComplete((applied, refusal) -> {
+            if (refusal != null && tries > 1) {
+                proposeLateUntilServed(limited, tries - 1);
+            }
+        });
+        nowNanos += 2 * LIMIT.toNanos();
+    }
+
+    @Test
     void sharesItsNodesBudgetWithStuckSessionsAndKeepsAPartOfIt() {
         SessionQueues node = limits(Duration.ZERO, 800 * OpenCommands.QUEUED_OVERHEAD_BYTES);
 
