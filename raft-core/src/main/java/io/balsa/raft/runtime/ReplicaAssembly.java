@@ -353,7 +353,7 @@ final class ReplicaAssembly {
                 commandCheck,
                 budgets.pending(),
                 sender,
-                () -> core.role() == RaftRole.LEADER ? lag.cannotCommit() : watchdog.isApplyStalled(),
+                () -> core.role() == RaftRole.LEADER ? lag.isStuck() : watchdog.isApplyStalled(),
                 wakeConsensus);
         if (parts.config().forwardProposals()) {
             unforwarded = Optional.of(new ProposalQueue(parts.config(), seams.clock(), requests));

@@ -114,18 +114,24 @@ class ForwardingTest {
     }
 
     @Test
-    @DisplayName("gets an unknown outcome once its leader cannot commit")
+    @DisplayName("waits out a pause of the commits, but gets an unknown outcome if they stay stalled")
     void leaderCannotCommit() {
-        cluster.advance(Duration.ofSeconds(1));
-        cluster.loses = message -> message instanceof AppendEntries;
-        CompletableFuture<Applied> done = cluster.propose(follower, "x");
+        // A leader of three would step down, because the others can elect a leader without it.
+        try (SteppedCluster pair = new SteppedCluster(
+                2, SteppedNode.config().forwardProposals(true).build())) {
+            long stuck = pair.awaitLeader();
+            pair.advance(Duration.ofSeconds(1));
+            pair.loses = message -> message instanceof AppendEntries;
+            CompletableFuture<Applied> done = pair.propose(pair.follower(), "x");
 
-        cluster.advance(Duration.ofSeconds(4));
-        assertThat(done).isNotDone();
-        cluster.advance(Duration.ofSeconds(4));
+            pair.advance(Duration.ofSeconds(14));
+            assertThat(done).isNotDone();
+            pair.advance(Duration.ofSeconds(4));
 
-        assertThat(cluster.node(leader).status().isLeader()).isTrue();
-        assertUnknown(done);
+            assertThat(pair.node(stuck).status().isLeader()).isTrue();
+            assertUnknown(done);
+            pair.loses = message -> false;
+        }
     }
 
     @Test

@@ -22,6 +22,9 @@ public final class LagMonitor implements Duty {
     /** A replay of up to this many entries is treated like any other backlog. */
     private static final int SHORT_REPLAY = 64;
 
+    /** A pause of the followers' disks often ends within this many thresholds. */
+    private static final int STUCK_THRESHOLDS = 3;
+
     private final RaftCore core;
     private final ApplyAgent apply;
     private final CatchUpMonitor catchUp;
@@ -36,6 +39,7 @@ public final class LagMonitor implements Duty {
     private final IndexAges unreplicated = new IndexAges();
     private long electedNanos;
     private boolean awaitedFirstCommit;
+    private boolean stuck;
     private volatile boolean cannotCommit;
 
     /** @param thresholdNanos the lag that health reports */
@@ -89,8 +93,13 @@ public final class LagMonitor implements Duty {
     }
 
     /** Whether this leader has had entries for the threshold, and has committed none. */
-    public boolean cannotCommit() {
+    boolean cannotCommit() {
         return cannotCommit;
+    }
+
+    /** Whether this leader has been unable to commit for so long that callers should get an unknown outcome. Consensus thread only. */
+    public boolean isStuck() {
+        return stuck;
     }
 
     /** Whether the node is still applying what was committed before it started. The time that this takes is unknown at first. */
@@ -117,8 +126,9 @@ public final class LagMonitor implements Duty {
                 core.role() == RaftRole.LEADER && core.termAt(core.commitIndex()) != core.currentTerm();
         electedNanos = awaitedFirstCommit ? electedNanos : cycle.nowNanos();
         awaitedFirstCommit = awaitsFirstCommit;
-        cannotCommit = Math.max(awaitsFirstCommit ? cycle.nowNanos() - electedNanos : 0, core.commitStallNanos())
-                >= thresholdNanos;
+        long stallNanos = Math.max(awaitsFirstCommit ? cycle.nowNanos() - electedNanos : 0, core.commitStallNanos());
+        cannotCommit = stallNanos >= thresholdNanos;
+        stuck = stallNanos / STUCK_THRESHOLDS >= thresholdNanos;
     }
 
     @Override
