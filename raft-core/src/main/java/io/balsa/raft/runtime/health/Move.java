@@ -15,8 +15,7 @@ import java.util.regex.Pattern;
  *
  * @param from the node's address in the membership that it started with
  * @param to the node's configured address
- * @param mayBeAlias whether the node already had other voters when it started, and only the host differs. Those voters may well reach the
- *     node under both names
+ * @param mayBeAlias whether the configuration gives new host names to this node and to another member, as when a team renames its servers
  */
 public record Move(String from, String to, boolean mayBeAlias) {
 
@@ -42,7 +41,12 @@ public record Move(String from, String to, boolean mayBeAlias) {
         }
         String from = stored.member(self).orElseThrow().address();
         String to = configured.get().address();
-        Move move = new Move(from, to, stored.voters().size() > 1 && AddressReport.isSame(anyHost(from), anyHost(to)));
+        List<NodeId> renamed = parts.initialMembership().members().values().stream()
+                .filter(given -> differInHost(
+                        given.address(), stored.member(given.id()).orElse(given).address()))
+                .map(Member::id)
+                .toList();
+        Move move = new Move(from, to, renamed.contains(self) && renamed.size() > 1);
         boolean wasAlone = history.stream()
                 .anyMatch(earlier -> earlier.voters().equals(Set.of(self)) && lists(earlier, self, move.from));
         boolean moved = wasAlone
@@ -63,6 +67,10 @@ public record Move(String from, String to, boolean mayBeAlias) {
                 .member(id)
                 .filter(member -> AddressReport.isSame(oneLoopback(member.address()), oneLoopback(address)))
                 .isPresent();
+    }
+
+    private static boolean differInHost(String one, String other) {
+        return !AddressReport.isSame(one, other) && AddressReport.isSame(anyHost(one), anyHost(other));
     }
 
     private static String anyHost(String address) {

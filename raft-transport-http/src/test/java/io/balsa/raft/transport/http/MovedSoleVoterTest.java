@@ -47,7 +47,7 @@ class MovedSoleVoterTest {
     }
 
     @Test
-    @DisplayName("is not confused with a first node that gets another name after the cluster has grown")
+    @DisplayName("is not confused with the first node of a grown cluster whose members get other names")
     void renamedAfterGrowing() {
         RaftNode first = nodes.start(nodes.builder(1).member(1, "10.0.0.1:7001").storage(firstStore));
         commit();
@@ -55,8 +55,15 @@ class MovedSoleVoterTest {
         first.membership().addVoter(2, "10.0.0.2:7001").join();
         nodes.stop(1);
 
-        RaftNode renamed =
+        RaftNode moved =
                 nodes.start(nodes.builder(1).member(1, "http://raft-1:7001").storage(firstStore));
+        await().until(() -> moved.health().ready() && moved.health().has(RaftHealth.Kind.ADDRESS));
+        nodes.stop(1);
+
+        RaftNode renamed = nodes.start(nodes.builder(1)
+                .member(1, "http://raft-1:7001")
+                .member(2, "http://raft-2:7001")
+                .storage(firstStore));
 
         await().until(() -> renamed.health().ready() && !renamed.health().has(RaftHealth.Kind.ADDRESS));
     }
