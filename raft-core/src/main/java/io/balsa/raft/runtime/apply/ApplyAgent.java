@@ -491,8 +491,8 @@ public final class ApplyAgent extends AbstractAgent {
 
     /** Adds queued runs to any loaded ones, commits them together, then completes their futures. */
     private int applyTransaction(long commitIndex) {
-        boolean isProbe = pace.probesCommits() && uncommitted.isEmpty();
-        long lastIndex = home.applicableIndex(isProbe ? Math.min(commitIndex, position.index() + 1) : commitIndex);
+        long pacedIndex = uncommitted.isEmpty() ? position.index() + pace.transactionEntries() : commitIndex;
+        long lastIndex = home.applicableIndex(Math.min(commitIndex, pacedIndex));
         long maxEntries = position.entries() + TRANSACTION_ENTRIES;
         long maxBytes = position.bytes() + TRANSACTION_BYTES;
         boolean more = true;

@@ -17,10 +17,8 @@ final class ApplyCost {
     /** The mean of the fixed cost covers about this many calls. */
     private static final float FIXED_CALLS = 4;
 
-    /** A cost that grows more slowly than its call looks partly fixed at every size, so at most this many targets count as fixed. */
-    private static final int MAX_CALL_TARGETS = 8;
-
     private final long targetNanos;
+    private final long maxCallNanos;
     private final boolean batches;
 
     private double quickNanos;
@@ -37,8 +35,12 @@ final class ApplyCost {
     private float commandNanos;
     private float marginalNanos;
 
-    /** @param batches whether the state machine shares work between commands in {@code applyAll} */
-    ApplyCost(long targetNanos, boolean batches) {
+    /**
+     * @param maxCallNanos the most that counts as fixed, because a cost that grows more slowly than its call looks partly fixed at every size
+     * @param batches whether the state machine shares work between commands in {@code applyAll}
+     */
+    ApplyCost(long targetNanos, long maxCallNanos, boolean batches) {
+        this.maxCallNanos = maxCallNanos;
         this.targetNanos = targetNanos;
         this.batches = batches;
     }
@@ -91,7 +93,7 @@ final class ApplyCost {
             float slope = (float) (nanos - lastNanos) / (commands - lastCommands);
             float fixedNanos = Math.max(0, Math.min(nanos - slope * commands, (nanos + lastNanos) / 2f));
             callNanos += (fixedNanos - callNanos) / (callNanos == 0 ? 2 : FIXED_CALLS);
-            callNanos = Math.min(callNanos, (float) (MAX_CALL_TARGETS * targetNanos));
+            callNanos = Math.min(callNanos, (float) maxCallNanos);
         }
     }
 

@@ -37,8 +37,8 @@ public final class ApplyPace {
     /** A commit of up to the target divided by this may widen the window without a proof that its cost is fixed. */
     private static final int SHORT_COMMIT_DIVISOR = 8;
 
-    /** A query may work through all commands since the previous query, so at most this many targets count as a delay. */
-    private static final int MAX_DELAY_TARGETS = 20;
+    /** A query may work through all commands since the previous query, so at most this much counts as a delay. */
+    private static final long MAX_DELAY_NANOS = 5_000_000_000L;
 
     // Release stores spare each cycle several fences.
     private static final VarHandle SAMPLED = AtomicFields.of(MethodHandles.lookup(), "sampledNanos", long.class);
@@ -55,6 +55,7 @@ public final class ApplyPace {
 
     // The parts of the current sample.
     private boolean timesCommands;
+    private boolean keptUp;
     private long commandsSinceNanos;
     private long commandsUntilNanos;
     private long waitedNanos;
@@ -67,6 +68,7 @@ public final class ApplyPace {
     // Like the cost, these estimates are published by the next write of appliedIndex.
     private final ApplyCost cost;
     private final CommitCost commits;
+    private final CommitPauses pauses = new CommitPauses();
     private boolean hasOverrun; // since the group was last idle, one transaction took longer than a whole window should
     private float recentCommands; // applied shortly before sampledNanos
     private int idleWindow = FIRST_WINDOW;
@@ -90,7 +92,7 @@ public final class ApplyPace {
         this.clock = clock;
         this.sharedTurns = sharedTurns;
         targetNanos = electionTimeoutNanos / TARGET_DIVISOR;
-        cost = new ApplyCost(targetNanos, batches);
+        cost = new ApplyCost(targetNanos, MAX_DELAY_NANOS, batches);
         commits = new CommitCost(targetNanos / SHORT_COMMIT_DIVISOR);
         long nowNanos = clock.nanoTime();
         sampledNanos = nowNanos;
@@ -125,7 +127,16 @@ public final class ApplyPace {
     /** Small transactions on an erratic disk make each command look dear, so the first window stands until a transaction overruns. */
     private long affordableWithCommits(long extraNanos) {
         double commands = maxWindowNanos(extraNanos) / (cost.commandNanos() + commits.commandNanos());
-        return Math.max(Math.max(hasOverrun ? 0 : FIRST_WINDOW, commits.vouchedCommands()), (long) commands);
+        return Math.max(Math.max(hasOverrun ? 0 : FIRST_WINDOW, vouchedCommands()), (long) commands);
+    }
+
+    private long vouchedCommands() {
+        return Math.max(commits.vouchedCommands(), pauses.commands());
+    }
+
+    /** The leader listens for progress only while commands wait before its log. */
+    private boolean isWindowFull() {
+        return onProgress != null;
     }
 
     private double windowNanos() {
@@ -145,9 +156,31 @@ public final class ApplyPace {
         return cost.callNanos() + commits.fixedNanos();
     }
 
-    /** Whether the next transaction should hold only one command, which shows the fixed cost of a commit. */
+    /** How many entries the next transaction may hold. A backlog that one transaction committed whole could look like a stall. */
+    long transactionEntries() {
+        return probesCommits() ? 1 : backlogEntries();
+    }
+
+    private long backlogEntries() {
+        return 2 * Math.max(FIRST_WINDOW, Math.min(Integer.MAX_VALUE, affordableWithCommits(0)));
+    }
+
+    /**
+     * Whether the next transaction should hold only one command, which shows the fixed cost of a commit. That delays the other commands,
+     * so it is done only while a proof could allow larger transactions.
+     */
     boolean probesCommits() {
-        return commits.isProbing();
+        return commits.isProbing() && (isSizeLimited() || isTurnLimited());
+    }
+
+    private boolean isSizeLimited() {
+        return (isWindowFull() || lastCommands >= backlogEntries() / 2) && vouchedCommands() < 2L * lastCommands;
+    }
+
+    /** On a crowded host, the length of a turn always decides the group's share of the thread. */
+    private boolean isTurnLimited() {
+        return waitNanos >= TurnLength.FULL_NANOS
+                || (commits.meanNanos() > targetNanos && 2 * (commandsUntilNanos - commandsSinceNanos) >= turnNanos());
     }
 
     /** Notes whether the coming call of {@code applyAll} has reached its size limit. */
@@ -164,17 +197,24 @@ public final class ApplyPace {
     /** How long a cycle may apply commands. A read may wait for several turns, so each wait should be shorter than the target. */
     long turnNanos() {
         long nanos = sharedTurns == null ? TurnLength.FULL_NANOS : sharedTurns.nanos(targetNanos / 2.0 / waitNanos);
-        return Math.max(nanos, (long) (WORK_PER_FIXED_COST * fixedNanos()));
+        // A turn cannot outgrow the window, so up to the target a commit needs no proof here.
+        double commitNanos = Math.max(commits.fixedNanos(), Math.min(commits.meanNanos(), (double) targetNanos));
+        return Math.max(nanos, (long) (WORK_PER_FIXED_COST * (cost.callNanos() + commitNanos)));
+    }
+
+    private double memoryNanos() {
+        return targetNanos + delayNanos + waitNanos + cost.callNanos() + commits.meanNanos();
     }
 
     private double recentCommands(long nowNanos) {
-        double memoryNanos = targetNanos + delayNanos + waitNanos + cost.callNanos() + commits.meanNanos();
+        double memoryNanos = memoryNanos();
         return recentCommands * memoryNanos / (memoryNanos + Math.max(0, nowNanos - sampledNanos));
     }
 
     /** About how long this many commands take; 0 while that is unknown. */
     public long nanosFor(long commands) {
-        return (long) (commands * (cost.marginalNanos() + commits.marginalNanos()) / share());
+        double commitNanos = commands <= vouchedCommands() ? 0 : commits.marginalNanos();
+        return (long) (commands * (cost.marginalNanos() + commitNanos) / share());
     }
 
     /** How long committed entries have waited without any of them being applied. */
@@ -248,6 +288,7 @@ public final class ApplyPace {
     void beforeCommands() {
         if (!timesCommands) {
             timesCommands = true;
+            keptUp = !isWindowFull();
             commandsSinceNanos = clock.nanoTime();
             commandsUntilNanos = commandsSinceNanos;
         }
@@ -315,6 +356,7 @@ public final class ApplyPace {
     /** @param nanos the time since the commit of the first command, or since the previous sample */
     private void sample(int commands, long nanos, long nowNanos) {
         long otherNanos = nanos - waitedNanos - (nowNanos - commandsSinceNanos) - (long) (callbackNanos * lastCommands);
+        samplePause(commands, nowNanos);
         onDelay(Math.max(0, otherNanos), nowNanos);
         commits.add(commands, nowNanos - commandsUntilNanos);
         long commandNanos = commandsUntilNanos - commandsSinceNanos + (long) (callbackNanos * commands);
@@ -327,6 +369,13 @@ public final class ApplyPace {
         SAMPLED.setRelease(this, nowNanos);
     }
 
+    private void samplePause(int commands, long nowNanos) {
+        long nanos = nowNanos - commandsUntilNanos;
+        // The count peaks at the end of a transaction, so it covers one more commit than its memory.
+        double rate = keptUp ? recentCommands(commandsSinceNanos) / (memoryNanos() + commits.meanNanos()) : 0;
+        pauses.add(nanos, Math.max(commands, lastCommands), rate * nanos, nowNanos - sampledNanos);
+    }
+
     /**
      * A whole window of commands may run between two queries, so a delay stands for longer than that. A long delay counts in
      * full only when it recurs, so that one pause cannot open the window wide.
@@ -334,8 +383,7 @@ public final class ApplyPace {
     private void onDelay(long nanos, long nowNanos) {
         float standingNanos = nowNanos - nanos - delayEndedNanos > 2 * windowNanos() ? 0 : delayNanos;
         if (nanos >= standingNanos / 2) {
-            delayNanos =
-                    Math.min((float) Math.min(nanos, MAX_DELAY_TARGETS * targetNanos), 4 * standingNanos + targetNanos);
+            delayNanos = Math.min((float) Math.min(nanos, MAX_DELAY_NANOS), 4 * standingNanos + targetNanos);
             delayEndedNanos = nowNanos;
         }
     }

@@ -2,9 +2,11 @@ package io.balsa.raft.runtime.apply;
 
 /**
  * Splits the time of a database's commits into a fixed part and a part for each command (ADR 173). A commit's time counts as fixed only as
- * far as a small transaction and a much larger one right after it have both taken that long. The order matters, because a database may
- * make a commit wait for the writes of the previous transaction. If commits take longer than their fixed part explains, the apply agent
- * runs a transaction of one command as a <em>probe</em>. Threads use this class as they use {@link ApplyCost}.
+ * far as a small transaction and a much larger one right after it have both taken that long, or if the same size later commits far faster.
+ * The order matters, because a database may make a commit wait for the writes of the previous transaction. If commits take longer than their
+ * fixed part explains, the apply agent runs a transaction of one command as a <em>probe</em>.
+ *
+ * <p>Threads use this class as they use {@link ApplyCost}.
  */
 final class CommitCost {
 
@@ -13,6 +15,9 @@ final class CommitCost {
 
     /** The window holds four times the fixed cost, so a smaller ratio would let a cost per command pass as fixed, and grow. */
     private static final int SIZE_RATIO = 16;
+
+    /** A slow commit was not due to its size if a later transaction of that size, and the next, commit this many times faster. */
+    private static final int QUICKER = 4;
 
     /** Commits may exceed their fixed part by this factor without a probe. */
     private static final float TOLERANCE = 1.25f;
@@ -35,6 +40,8 @@ final class CommitCost {
     private float quickCommands; // the largest recent transaction that delayed neither its own commit nor the next
     private int lastCommands;
     private float lastNanos;
+    private float slowNanos; // the latest unexplained commit
+    private int slowCommands; // the size of its transaction, or of the previous one if that was larger
 
     private boolean probing;
     private int probeInterval = MIN_PROBE_INTERVAL;
@@ -50,7 +57,13 @@ final class CommitCost {
         if (lastCommands == 1 || commands >= SIZE_RATIO * lastCommands) {
             compare(lastNanos, (float) nanos);
         }
+        if (lastCommands >= slowCommands && QUICKER * Math.max((float) nanos, lastNanos) <= slowNanos) {
+            provenNanos = Math.max(provenNanos, slowNanos);
+            slowNanos = 0;
+        }
         if (isUnexplained((float) nanos)) {
+            slowNanos = (float) nanos;
+            slowCommands = Math.max(commands, lastCommands);
             quickCommands /= 1 + nanos / (HALVING_COMMITS * shortNanos);
         } else if (!isUnexplained(lastNanos)) {
             quickCommands = Math.max(quickCommands, (float) lastCommands);
@@ -111,8 +124,8 @@ final class CommitCost {
         return Math.max(0, meanNanos - provenNanos) / meanCommands;
     }
 
-    /** What one more command adds to a commit, erring on the low side. */
+    /** What one more command adds to a commit, erring on the low side. It is 0 until two probes in a row have shown growth. */
     double marginalNanos() {
-        return Math.max(0, meanNanos - maxFixedNanos()) / meanCommands;
+        return probeInterval < MAX_PROBE_INTERVAL ? 0 : Math.max(0, meanNanos - maxFixedNanos()) / meanCommands;
     }
 }

@@ -235,6 +235,50 @@ class ApplyPaceTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"400, 400, 0", "20, 400, 50", "20, 780, 50"})
+    void aSteadyLoadWaitsLessThanASecondForTheWindowWhenCommitsTurnErratic(
+            int shortMillis, int longMillis, int longPercent) {
+        for (int seed = 0; seed < 20; seed++) {
+            Random disk = new Random(seed);
+            pace = pace(false);
+            longestQueue(size -> 20 * MILLI);
+
+            long queue = longestQueue(size -> (disk.nextInt(100) < longPercent ? longMillis : shortMillis) * MILLI);
+
+            assertThat(queue).as("seed %d", seed).isLessThan(1000);
+        }
+    }
+
+    @Test
+    void aPauseOfThePastDoesNotExcuseGrowingCommits() {
+        longestQueue(size -> 20 * MILLI);
+        cycle(0, 20, MILLI, 2000 * MILLI);
+
+        Load load = load(10_000, size -> MILLI + size * MILLI);
+
+        assertThat(load.widestWindow()).isLessThan(1000);
+    }
+
+    /** Runs 100 transactions while a command arrives every millisecond. Returns the most commands that waited for the window. */
+    private long longestQueue(IntToLongFunction commitNanos) {
+        long longest = 0;
+        long unapplied = 20;
+        long waiting = 0;
+        for (int i = 0; i < 100; i++) {
+            long window = window();
+            pace.onProgress(waiting > 0 ? () -> {} : null);
+            int size = pace.probesCommits() ? 1 : (int) unapplied;
+            long nanos = commitNanos.applyAsLong(size);
+            cycle(0, size, size * 1000L, nanos);
+            long open = unapplied + waiting + nanos / MILLI;
+            longest = Math.max(longest, open - Math.max(unapplied, window));
+            unapplied = Math.max(unapplied - size, Math.min(open - size, window()));
+            waiting = open - size - unapplied;
+        }
+        return longest;
+    }
+
     @Test
     void aQueryThatGrowsWithTheWindowCannotWidenItWithoutEnd() {
         saturate(30, 0, 10 * MILLI);
@@ -265,6 +309,7 @@ class ApplyPaceTest {
     private Load load(long commandNanos, IntToLongFunction commitNanos) {
         long sinceNanos = nowNanos;
         long sinceIndex = index;
+        pace.onProgress(() -> {});
         long widest = 0;
         long unapplied = 0;
         for (int i = 0; i < 200; i++) {

@@ -39,7 +39,8 @@ class HealthyWorkloadsTest {
     @Test
     @Tag("long")
     void seedsThatOnceFailedPass() {
-        assertThat(violations(LongStream.of(740001828, 740001214, 800001405, 900000336)))
+        assertThat(violations(LongStream.of(
+                        740001828, 740001214, 800001405, 900000336, 910000202, 920000264, 920000868, 920000944)))
                 .isEmpty();
     }
 
