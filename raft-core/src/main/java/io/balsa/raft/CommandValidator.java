@@ -18,7 +18,8 @@ public interface CommandValidator {
 
     /**
      * Returns normally to accept the command. Anything thrown refuses it as {@link ProposalRefusedException.Reason#INVALID},
-     * except that an {@link OutOfMemoryError}, even as a cause, refuses it as {@link ProposalRefusedException.Reason#OVERLOADED}.
+     * except that an {@link OutOfMemoryError}, even as a cause, refuses it as {@link ProposalRefusedException.Reason#OVERLOADED},
+     * and as {@link ProposalRefusedException.Reason#TOO_LARGE} if the same command has caused one before.
      *
      * @param command a read-only view of the proposed bytes, valid during the call
      */

@@ -494,7 +494,7 @@ public final class NodeRuntime
         RunningNode current = running;
         ByteBudget held =
                 current != null && commandCheck.needsReservation(proposal) ? current.replica.budgets.pending() : null;
-        if (held != null && !commandCheck.reserve(proposal, held)) {
+        if (held != null && !commandCheck.reserveUnvalidated(proposal, held)) {
             String reason = commandCheck.isOversized(proposal.command())
                     ? "other oversized commands are pending"
                     : "pending commands exceed maxPendingBytes";

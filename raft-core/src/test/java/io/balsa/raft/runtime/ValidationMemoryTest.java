@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.Applied;
+import io.balsa.raft.Command;
+import io.balsa.raft.CommandValidator;
 import io.balsa.raft.ProposalRefusedException.Reason;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.runtime.request.HeapShortageException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +67,58 @@ final class ValidationMemoryTest {
     @Test
     void anExhaustedHeapIsOverloadEvenAsACause() {
         assertRefusal(new IllegalArgumentException("cannot decode", new OutOfMemoryError("test")), Reason.OVERLOADED);
+    }
+
+    @Test
+    void onlyACommandThatExhaustsTheHeapAgainIsRefusedForGood() {
+        cluster.validators.put(leader, command -> {
+            throw new OutOfMemoryError("test");
+        });
+
+        for (Reason reason : List.of(Reason.OVERLOADED, Reason.TOO_LARGE, Reason.TOO_LARGE)) {
+            cluster.assertRefused(cluster.node(leader).propose(new byte[] {1}), reason);
+            cluster.assertRefused(cluster.node(leader).propose(new byte[] {2}), reason);
+            cluster.assertRefused(cluster.node(follower).propose(new byte[] {3}), reason);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100_000, LARGE_BYTES})
+    void isRenewalDoesNotGetACommandThatValidationRefuses(int size) {
+        AtomicInteger calls = new AtomicInteger();
+        class Leases implements TimedStateMachine, CommandValidator {
+            @Override
+            public void validate(ByteBuffer command) {
+                throw new HeapShortageException(Reason.TOO_LARGE, "never fits");
+            }
+
+            @Override
+            public boolean isRenewal(ByteBuffer command) {
+                calls.incrementAndGet();
+                return false;
+            }
+
+            @Override
+            public byte[] apply(Command command) {
+                return new byte[0];
+            }
+
+            @Override
+            public long nextDeadline() {
+                return NO_DEADLINE;
+            }
+
+            @Override
+            public void advance(long now) {}
+        }
+        try (SteppedCluster timed = new SteppedCluster(
+                SteppedNode.voters(1),
+                RaftConfig.builder().maxCommandBytes(LARGE_BYTES).build(),
+                parts -> SteppedNode.replacing(parts, new Leases(), parts.options()))) {
+            timed.assertRefused(timed.node(timed.awaitLeader()).propose(new byte[size]), Reason.TOO_LARGE);
+        }
+
+        assertThat(calls).hasValue(0);
     }
 
     @Test

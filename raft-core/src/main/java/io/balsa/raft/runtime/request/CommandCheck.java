@@ -31,6 +31,7 @@ public final class CommandCheck {
     private final NodeParts parts;
     private final List<CommandValidator> validators;
     private final @Nullable TimedStateMachine timed;
+    private final HeapFailures heapFailures = new HeapFailures();
 
     public CommandCheck(NodeParts parts) {
         maxCommandBytes = parts.config().maxCommandBytes();
@@ -104,6 +105,15 @@ public final class CommandCheck {
                                 + " free"));
     }
 
+    /**
+     * Reserves a proposal's bytes for its validation. The application's {@code isRenewal} may decode the command without the validator's
+     * checks, so it is called only if a renewal would get bytes that this proposal does not.
+     */
+    public boolean reserveUnvalidated(Proposal proposal, ByteBudget pendingBytes) {
+        return pendingBytes.tryReserve(proposal.sizeBytes())
+                || (!isOversized(proposal.command()) && reserve(proposal, pendingBytes));
+    }
+
     /** Marks a proposal if it is a renewal, and reserves its bytes. Returns false if they do not fit. */
     public boolean reserve(Proposal proposal, ByteBudget pendingBytes) {
         if (!isRenewal(proposal)) {
@@ -142,25 +152,21 @@ public final class CommandCheck {
             try {
                 validator.validate(ByteBuffer.wrap(payload).slice(offset, size).asReadOnlyBuffer());
             } catch (Throwable e) { // such as a parser's stack overflow: no command may stop the leader
-                return Optional.of(refusalFor(e, size));
+                return Optional.of(refusalFor(e, ByteBuffer.wrap(payload, offset, size)));
             }
         }
         return Optional.empty();
     }
 
     /** A lack of heap says nothing about the command's validity. Parsers and reflection wrap it in exceptions of their own. */
-    private static ProposalRefusedException refusalFor(Throwable failure, int size) {
+    private ProposalRefusedException refusalFor(Throwable failure, ByteBuffer command) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
             if (cause instanceof HeapShortageException shortage) {
                 return new ProposalRefusedException(shortage.reason(), String.valueOf(shortage.getMessage()), failure);
             }
             if (cause instanceof OutOfMemoryError) {
-                return new ProposalRefusedException(
-                        Reason.OVERLOADED,
-                        "ran out of memory while validating a command of " + size
-                                + " bytes; if that repeats, split the command or raise the heap",
-                        failure);
+                return heapFailures.refusalOf(command, failure);
             }
             cause = cause.getCause();
         }

@@ -184,7 +184,7 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
     /** The consensus thread would send no heartbeat during a slow validation. */
     private void defer(ForwardedProposal request, Stamp stamp) {
         ForwardedCommand command = new ForwardedCommand(request, this, /* explains= */ false);
-        if (!check.reserve(command, pendingBytes)) {
+        if (!check.reserveUnvalidated(command, pendingBytes)) {
             fail(request, Reason.OVERLOADED, Optional.empty());
             return;
         }
