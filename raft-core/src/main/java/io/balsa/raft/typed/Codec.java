@@ -45,17 +45,7 @@ public interface Codec<T> {
     static <T> Codec<T> of(Function<? super T, byte[]> encoder, Function<byte[], ? extends T> decoder) {
         Objects.requireNonNull(encoder, "encoder");
         Objects.requireNonNull(decoder, "decoder");
-        return new Codec<>() {
-            @Override
-            public byte[] encode(T value) {
-                return encoder.apply(value);
-            }
-
-            @Override
-            public T decode(byte[] bytes) {
-                return decoder.apply(bytes);
-            }
-        };
+        return new FunctionCodec<>(encoder, decoder, /* isCanonical= */ false);
     }
 
     /** Strings as UTF-8. Decoding rejects malformed input. */
@@ -85,21 +75,6 @@ public interface Codec<T> {
 
     /** A codec whose only encoding of a value is also its canonical form. */
     private static <T> Codec<T> canonical(Function<T, byte[]> encoder, Function<byte[], T> decoder) {
-        return new Codec<>() {
-            @Override
-            public byte[] encode(T value) {
-                return encoder.apply(value);
-            }
-
-            @Override
-            public T decode(byte[] bytes) {
-                return decoder.apply(bytes);
-            }
-
-            @Override
-            public Optional<byte[]> canonicalForm(T value) {
-                return Optional.of(encode(value));
-            }
-        };
+        return new FunctionCodec<>(encoder, decoder, /* isCanonical= */ true);
     }
 }

@@ -64,28 +64,31 @@ final class DeclaredTables {
     @SuppressWarnings("ReferenceEquality") // only this very writer proves it
     private void requireInheritedSnapshots(StateMachine machine, String name) {
         if (machine instanceof FileSnapshots || machine instanceof DurableStateMachine) {
-            throw savesItself(machine, name, null);
+            throw savesItself(machine, name);
         }
         boolean inherited;
         onTrial = true;
         try (SnapshotWriter writer = machine.snapshot().orElse(null)) {
             inherited = writer == TRIAL_WRITER;
         } catch (RuntimeException e) {
-            throw savesItself(machine, name, e);
+            throw new IllegalStateException(
+                    "snapshot() of " + machine.getClass().getName()
+                            + " failed during construction, in the check whether it" + " would leave out table " + name
+                            + "; set the fields that it uses before you declare a table",
+                    e);
         } finally {
             onTrial = false;
         }
         if (!inherited) {
-            throw savesItself(machine, name, null);
+            throw savesItself(machine, name);
         }
     }
 
-    private static IllegalStateException savesItself(StateMachine machine, String name, @Nullable Throwable cause) {
+    private static IllegalStateException savesItself(StateMachine machine, String name) {
         return new IllegalStateException(
                 machine.getClass().getName() + " saves its own state, which would leave out table " + name
                         + "; an override of snapshot() must return super.snapshot(), also during construction, and"
-                        + " the class must not implement FileSnapshots or DurableStateMachine",
-                cause);
+                        + " the class must not implement FileSnapshots or DurableStateMachine");
     }
 
     /** Whether snapshots, restores and comparisons must go through this object. */

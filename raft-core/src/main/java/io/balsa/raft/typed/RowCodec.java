@@ -2,6 +2,7 @@ package io.balsa.raft.typed;
 
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.UUID;
 
 /**
  * Converts and checks the rows of one table. Thread-safe.
@@ -63,6 +64,13 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
         } catch (RuntimeException reportedByCheck) {
             return key;
         }
+    }
+
+    /** A stored key for the application, which could change it by accident: merely reading a {@code ByteBuffer} does. */
+    K unshared(K key) {
+        boolean isImmutable =
+                key instanceof String || key instanceof Long || key instanceof Integer || key instanceof UUID;
+        return isImmutable ? key : copyIfPossible(key);
     }
 
     private K copy(K key) {

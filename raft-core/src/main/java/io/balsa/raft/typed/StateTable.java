@@ -11,7 +11,7 @@ import java.util.Optional;
  * Sorted rows of a replicated state, which a snapshot captures in constant time. {@link TypedStateMachine#table} declares one. Apply
  * thread only.
  *
- * <p>Values are stored encoded, so each read decodes a copy. To change a row, {@link #put} it again. Keys must be immutable, and two keys
+ * <p>Values are stored encoded, so each read decodes a copy. To change a row, {@link #put} it again. Keys are copied too, and two keys
  * are the same if {@code compareTo} says so. Neither may be null.
  *
  * <p>A change takes effect at once. A command that fails afterwards does not undo it, so check first and write last.
@@ -89,6 +89,6 @@ public final class StateTable<K extends Comparable<? super K>, V> implements Ite
     }
 
     private Map.Entry<K, V> entry(K key, byte[] row) {
-        return Map.entry(key, codec.value(key, row));
+        return Map.entry(codec.unshared(key), codec.value(key, row));
     }
 }

@@ -18,6 +18,7 @@ import io.balsa.raft.typed.TableMachines.OneTable;
 import io.balsa.raft.typed.TableMachines.Tables;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +64,20 @@ class StateTableTest {
         blobs.get(1L).orElseThrow()[0] = 3;
 
         assertThat(blobs.get(1L).orElseThrow()).containsExactly(1);
+    }
+
+    @Test
+    void scanThatConsumesItsKeysLeavesTheTableIntact() throws IOException {
+        var binary = new OneTable<ByteBuffer, Long>(
+                Codec.of(key -> new byte[] {key.get(key.position())}, ByteBuffer::wrap), Codec.int64());
+        IntStream.range(0, 3).forEach(key -> binary.rows.put(ByteBuffer.wrap(new byte[] {(byte) key}), 1L));
+        byte[] before = saved(binary);
+
+        for (var row : binary.rows) {
+            row.getKey().get();
+        }
+
+        assertThat(saved(binary)).isEqualTo(before);
     }
 
     @Test
@@ -179,7 +194,7 @@ class StateTableTest {
         }
 
         assertThatThrownBy(OwnWriter::new).hasMessageContaining("would leave out table names");
-        assertThatThrownBy(OwnField::new).hasMessageContaining("would leave out table names");
+        assertThatThrownBy(OwnField::new).hasMessageContaining("would leave out table names; set the fields");
     }
 
     @Test

@@ -28,8 +28,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,8 +53,9 @@ class TablesGuideTest {
 
     @Test
     void guideShowsOnlyCompiledCode() {
-        String compiled = Page.words(
-                Page.source("test", "tutorial/Orders.java") + Page.source("test", "tutorial/MigratingStock.java"));
+        String compiled = Page.words(Page.source("test", "tutorial/Orders.java")
+                + Page.source("test", "tutorial/MigratingStock.java")
+                + Page.source("test", "tutorial/GradualStock.java"));
 
         assertThat(Page.read("guides/tables.md").code()).isNotEmpty().allMatch(compiled::contains);
     }
@@ -79,6 +82,27 @@ class TablesGuideTest {
 
         assertThat(copy(stock, new MigratingStock()).read("apples")).isEqualTo(6);
         assertThatThrownBy(() -> copy(stock, new MapStock())).hasMessageContaining("cannot decode the state");
+    }
+
+    @Test
+    void gradualMigrationKeepsEveryCountThroughRestarts() throws IOException {
+        List<String> items = IntStream.range(0, 200).mapToObj(Integer::toString).toList();
+        MapStock expected = new MapStock();
+        items.forEach(item -> expected.execute(new Stock.Change(item, 5)));
+        GradualStock stock = copy(expected, new GradualStock());
+        Random random = new Random(1);
+
+        stock.levelChanged(1, 2);
+        for (int step = 0; step < 40; step++) {
+            var change = new Stock.Change(items.get(random.nextInt(items.size())), random.nextInt(-7, 8));
+            assertThat(stock.execute(change)).isEqualTo(expected.execute(change));
+            stock = copy(stock, new GradualStock());
+            assertThat(items.stream().map(stock::read))
+                    .containsExactlyElementsOf(
+                            items.stream().map(expected::read).toList());
+        }
+
+        assertThat(stock.rowsToMove()).isZero();
     }
 
     private static <M extends StateMachine> M copy(StateMachine source, M target) throws IOException {
