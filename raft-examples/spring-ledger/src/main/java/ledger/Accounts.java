@@ -13,7 +13,7 @@ import ledger.Book.Entry;
 final class Accounts extends TypedStateMachine<Entry, Boolean, String, Long> {
 
     private final StateTable<String, Long> balances =
-            table("balances", JacksonCodec.canonical(String.class), Codec.int64());
+            declareTable("balances", JacksonCodec.canonical(String.class), Codec.int64());
     private final Book book = new Book(balances::get, balances::put);
 
     Accounts() {

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Sorted rows of a replicated state, which a snapshot captures in constant time. {@link TypedStateMachine#table} declares one. Apply
+ * Sorted rows of a replicated state, which a snapshot captures in constant time. {@link TypedStateMachine#declareTable} declares one. Apply
  * thread only.
  *
  * <p>Values are stored encoded, so each read decodes a copy. To change a row, {@link #put} it again. Keys are copied too, and two keys

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine that works on decoded commands and queries. Commands that do not decode are refused before they reach
- * the log. The rules of {@link StateMachine} apply. Keep whatever grows in a {@link #table}, and a small value in {@link #state}.
+ * the log. The rules of {@link StateMachine} apply. Keep whatever grows in a {@link StateTable}, and a small value in {@link #state}.
  *
  * <pre>{@code
  * final class Counter extends TypedStateMachine<Long, Long, String, Long> {
@@ -57,7 +57,7 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, Com
 
     /**
      * Declares the value that snapshots save and restore. Call it once, during construction. Commands wait while the whole
-     * value is encoded in memory, so keep a collection that grows in a {@link #table} instead.
+     * value is encoded in memory, so keep a collection that grows in a {@link StateTable} instead.
      *
      * @param initial copied through the codec, so that new and restored nodes use the same collection classes
      * @throws IllegalStateException if a state was already declared
@@ -84,7 +84,7 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, Com
      * @throws IllegalStateException if the name is taken, or the constructor has returned. Also if this class saves its own state: with
      *     another snapshot writer, or as a {@code FileSnapshots} or {@code DurableStateMachine}
      */
-    protected final <K extends Comparable<? super K>, V> StateTable<K, V> table(
+    protected final <K extends Comparable<? super K>, V> StateTable<K, V> declareTable(
             String name, Codec<K> keys, Codec<V> values) {
         RowCodec<K, V> codec = new RowCodec<>(
                 Objects.requireNonNull(name, "name"),

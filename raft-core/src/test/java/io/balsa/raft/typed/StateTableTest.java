@@ -158,7 +158,8 @@ class StateTableTest {
     void tableAfterConstructionIsRefusedAndChangesNothing() {
         Bare bare = new Bare();
 
-        assertThatThrownBy(() -> bare.table("late", Codec.utf8(), RAW)).hasMessageContaining("after construction");
+        assertThatThrownBy(() -> bare.declareTable("late", Codec.utf8(), RAW))
+                .hasMessageContaining("after construction");
 
         assertThat(bare.snapshot()).isEmpty();
     }
@@ -168,7 +169,7 @@ class StateTableTest {
     void takenOrInvalidNameIsRefused(String name, String message) {
         class Named extends Tables {
             Named() {
-                table(name, Codec.utf8(), RAW);
+                declareTable(name, Codec.utf8(), RAW);
             }
         }
 
@@ -224,5 +225,18 @@ class StateTableTest {
         }
 
         assertThat(saved(new Counting().filled())).isEqualTo(saved(new Tables().filled()));
+    }
+
+    @Test
+    void subclassStillReachesAnOuterMethodNamedTable() {
+        class Reporting extends Bare {
+            final String source = table("orders");
+        }
+
+        assertThat(new Reporting().source).isEqualTo("shop.orders");
+    }
+
+    private static String table(String name) {
+        return "shop." + name;
     }
 }

@@ -44,14 +44,14 @@ final class TableMachines {
         final StateTable<K, V> rows;
 
         OneTable(Codec<K> keys, Codec<V> values) {
-            rows = table("rows", keys, values);
+            rows = declareTable("rows", keys, values);
         }
     }
 
     static class Tables extends Bare {
-        final StateTable<Long, String> names = table("names", Codec.int64(), Codec.utf8());
-        final StateTable<Long, Long> spare = table("spare", Codec.int64(), Codec.int64());
-        final StateTable<String, Long> counts = table("counts", Codec.utf8(), Codec.int64());
+        final StateTable<Long, String> names = declareTable("names", Codec.int64(), Codec.utf8());
+        final StateTable<Long, Long> spare = declareTable("spare", Codec.int64(), Codec.int64());
+        final StateTable<String, Long> counts = declareTable("counts", Codec.utf8(), Codec.int64());
 
         /** Adds the rows of the golden files. */
         Tables filled() {

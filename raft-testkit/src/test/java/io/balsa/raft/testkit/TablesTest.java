@@ -34,7 +34,7 @@ class TablesTest {
 
         Rows(Codec<Long> values, long value) {
             super(PROTOCOL);
-            this.rows = table("rows", Codec.int64(), values);
+            this.rows = declareTable("rows", Codec.int64(), values);
             this.value = value;
         }
 

@@ -82,7 +82,7 @@ abstract class Orders extends TypedStateMachine<Orders.Change, Boolean, Long, Or
     static final class InTable extends Orders {
 
         private final StateTable<Long, Order> orders =
-                table("orders", Codec.int64(), JacksonCodec.canonical(Order.class));
+                declareTable("orders", Codec.int64(), JacksonCodec.canonical(Order.class));
 
         @Override
         void store(Order order) {

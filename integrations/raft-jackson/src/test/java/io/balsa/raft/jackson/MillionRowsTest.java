@@ -47,7 +47,7 @@ class MillionRowsTest {
 
     static final class Orders extends TypedStateMachine<Long, Boolean, Long, Order> {
         private final StateTable<Long, Order> orders =
-                table("orders", Codec.int64(), JacksonCodec.canonical(Order.class));
+                declareTable("orders", Codec.int64(), JacksonCodec.canonical(Order.class));
 
         Orders() {
             super(JacksonCodec.protocol(Long.class, Boolean.class, Long.class, Order.class));

@@ -36,7 +36,7 @@ class TableModuleTest {
             class Shop extends TypedStateMachine<Long, Boolean, Long, Shop.Order> {
                 record Order(long id) {}
 
-                final StateTable<Long, Order> orders = table("orders", Codec.int64(), JacksonCodec.canonical(Order.class));
+                final StateTable<Long, Order> orders = declareTable("orders", Codec.int64(), JacksonCodec.canonical(Order.class));
 
                 Shop() { super(JacksonCodec.protocol(Long.class, Boolean.class, Long.class, Order.class)); }
 

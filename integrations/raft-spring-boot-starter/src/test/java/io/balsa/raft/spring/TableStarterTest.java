@@ -26,7 +26,7 @@ class TableStarterTest {
             new Protocol<>(Codec.utf8(), Codec.int64(), Codec.utf8(), Codec.int64());
 
     static final class Visits extends TypedStateMachine<String, Long, String, Long> {
-        private final StateTable<String, Long> counts = table("counts", Codec.utf8(), Codec.int64());
+        private final StateTable<String, Long> counts = declareTable("counts", Codec.utf8(), Codec.int64());
 
         Visits() {
             super(PROTOCOL);

@@ -19,7 +19,7 @@ final class Stock extends TypedStateMachine<Stock.Change, Boolean, String, Long>
             JacksonCodec.protocol(Change.class, Boolean.class, String.class, Long.class);
 
     private final StateTable<String, Long> counts =
-            table("counts", JacksonCodec.canonical(String.class), Codec.int64());
+            declareTable("counts", JacksonCodec.canonical(String.class), Codec.int64());
 
     Stock() {
         super(PROTOCOL);

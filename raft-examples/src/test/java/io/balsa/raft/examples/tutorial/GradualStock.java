@@ -12,8 +12,8 @@ final class GradualStock extends TypedStateMachine<Stock.Change, Boolean, String
 
     private final State<TreeMap<String, Long>> map = state(new TreeMap<>(), JacksonCodec.of(new TypeReference<>() {}));
     private final StateTable<String, Long> counts =
-            table("counts", JacksonCodec.canonical(String.class), Codec.int64());
-    private final StateTable<String, Long> meta = table("meta", Codec.utf8(), Codec.int64());
+            declareTable("counts", JacksonCodec.canonical(String.class), Codec.int64());
+    private final StateTable<String, Long> meta = declareTable("meta", Codec.utf8(), Codec.int64());
 
     GradualStock() {
         super(Stock.PROTOCOL);

@@ -12,8 +12,8 @@ final class MigratingStock extends TypedStateMachine<Stock.Change, Boolean, Stri
 
     private final State<TreeMap<String, Long>> map = state(new TreeMap<>(), JacksonCodec.of(new TypeReference<>() {}));
     private final StateTable<String, Long> counts =
-            table("counts", JacksonCodec.canonical(String.class), Codec.int64());
-    private final StateTable<String, Long> meta = table("meta", Codec.utf8(), Codec.int64());
+            declareTable("counts", JacksonCodec.canonical(String.class), Codec.int64());
+    private final StateTable<String, Long> meta = declareTable("meta", Codec.utf8(), Codec.int64());
 
     MigratingStock() {
         super(Stock.PROTOCOL);

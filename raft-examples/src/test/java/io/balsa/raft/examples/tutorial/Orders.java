@@ -18,7 +18,8 @@ final class Orders extends TypedStateMachine<Orders.Order, Long, Long, Orders.Fo
     static final Protocol<Order, Long, Long, Found> PROTOCOL =
             JacksonCodec.protocol(Order.class, Long.class, Long.class, Found.class);
 
-    private final StateTable<Long, Order> orders = table("orders", Codec.int64(), JacksonCodec.canonical(Order.class));
+    private final StateTable<Long, Order> orders =
+            declareTable("orders", Codec.int64(), JacksonCodec.canonical(Order.class));
     private final State<Long> lastId = state(0L, Codec.int64());
 
     Orders() {

@@ -22,8 +22,9 @@ final class Reservations extends TimedTypedStateMachine<Reservations.Reserve, Bo
             JacksonCodec.protocol(Reserve.class, Boolean.class, Integer.class, Boolean.class);
 
     private final StateTable<Integer, Long> deadlines =
-            table("deadlines", JacksonCodec.canonical(Integer.class), Codec.int64());
-    private final StateTable<Due, String> byTime = table("by-time", JacksonCodec.canonical(Due.class), Codec.utf8());
+            declareTable("deadlines", JacksonCodec.canonical(Integer.class), Codec.int64());
+    private final StateTable<Due, String> byTime =
+            declareTable("by-time", JacksonCodec.canonical(Due.class), Codec.utf8());
 
     Reservations() {
         super(PROTOCOL);
