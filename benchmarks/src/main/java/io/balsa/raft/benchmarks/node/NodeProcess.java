@@ -4,7 +4,6 @@ import io.balsa.raft.BatchConfig;
 import io.balsa.raft.PipelineConfig;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SnapshotConfig;
-import io.balsa.raft.benchmarks.database.LargeRows;
 import io.balsa.raft.benchmarks.measure.SyncMeter;
 import io.balsa.raft.benchmarks.service.OrderMachine;
 import io.balsa.raft.benchmarks.support.BenchmarkTls;

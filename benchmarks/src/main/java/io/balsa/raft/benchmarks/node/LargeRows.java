@@ -1,4 +1,4 @@
-package io.balsa.raft.benchmarks.database;
+package io.balsa.raft.benchmarks.node;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.StateMachine;
@@ -17,14 +17,14 @@ import java.util.SplittableRandom;
  * State machines that store a new, incompressible row of 30 KB for each command. The commands stay small, so no limit in bytes bounds
  * the work that waits in the log.
  */
-public final class LargeRows {
+final class LargeRows {
 
     private static final int ROW_BYTES = 30_000;
     private static final byte[] NO_RESULT = {};
 
     private LargeRows() {}
 
-    public static StateMachine inSqlite(Path file) {
+    static StateMachine inSqlite(Path file) {
         return new SqliteStateMachine(file, new SqliteCommands() {
             @Override
             public void initialize(Connection db) throws SQLException {
@@ -45,7 +45,7 @@ public final class LargeRows {
         });
     }
 
-    public static StateMachine inRocksDb(Path directory) {
+    static StateMachine inRocksDb(Path directory) {
         return new RocksStateMachine(directory, (batch, command) -> {
             batch.put(ByteBuffer.allocate(Long.BYTES).putLong(command.index()).array(), row(command));
             return NO_RESULT;
