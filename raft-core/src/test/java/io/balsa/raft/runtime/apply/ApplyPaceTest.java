@@ -250,6 +250,14 @@ class ApplyPaceTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 10, 30})
+    void aCommitThatLevelsOffOpensTheWindow(int commandMillis) {
+        Load load = load(10_000, size -> Math.min(400, 20 + size * commandMillis) * MILLI);
+
+        assertThat(load.widestWindow()).isGreaterThan(4096);
+    }
+
     @Test
     void aPauseOfThePastDoesNotExcuseGrowingCommits() {
         longestQueue(size -> 20 * MILLI);
