@@ -1,5 +1,6 @@
 package io.balsa.raft.typed;
 
+import io.balsa.raft.runtime.state.RowLoss;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.UUID;
@@ -7,17 +8,36 @@ import java.util.UUID;
 /**
  * Converts and checks the rows of one table. Thread-safe.
  *
- * <p>In memory, a row is its encoded value and one more byte, which says whether the row is known to be restorable. Snapshots therefore
+ * <p>In memory, a row is its encoded value and one more byte, which says whether the row is known to be restorable or incomplete. Snapshots therefore
  * decode each row only once. That byte is set without a lock, because a thread that misses it only checks again. The application's codec
  * never sees this array, so even one that passes arrays through cannot change a captured row.
  */
 record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys, Codec<V> values) {
 
     private static final byte CHECKED = 1;
+    private static final byte INCOMPLETE = 2;
+    private static final String LOSS = "a value that its codec does not give back";
     private static final int MAX_SHOWN_KEY_CHARS = 100;
 
-    byte[] row(V value) {
-        return unchecked(values.encode(value));
+    /** @param mayRefuse whether to throw now for a row that would fail {@link #check} */
+    byte[] row(K key, V value, boolean mayRefuse) {
+        byte[] row;
+        String loss;
+        RowLoss.ask();
+        try {
+            row = unchecked(values.encode(value));
+        } finally {
+            loss = RowLoss.answer();
+        }
+        if (mayRefuse) {
+            check(key, row);
+            if (loss != null) {
+                throw new IllegalArgumentException(describe(key, LOSS) + ": " + loss);
+            }
+        } else if (loss != null) {
+            row[valueLength(row)] = INCOMPLETE;
+        }
+        return row;
     }
 
     /** The row for a value from a snapshot. It is decoded now, so that a build that cannot read it stops at its first node. */
@@ -81,7 +101,7 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
         return copy;
     }
 
-    /** Throws {@link IllegalArgumentException} unless a restore can read this row. */
+    /** Throws {@link IllegalArgumentException} unless a restore can read this row, with all the data that was put. */
     void check(K key, byte[] row) {
         if (row[valueLength(row)] == CHECKED) {
             return;
@@ -92,13 +112,19 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
             throw refusal(key, "a key that its codec does not give back", e);
         }
         value(key, row);
+        if (row[valueLength(row)] == INCOMPLETE) {
+            throw new IllegalArgumentException(describe(key, LOSS));
+        }
         row[valueLength(row)] = CHECKED;
     }
 
     private IllegalArgumentException refusal(K key, String fault, RuntimeException cause) {
         String reason = Objects.requireNonNullElseGet(cause.getMessage(), cause::toString);
-        return new IllegalArgumentException(
-                "row " + shown(key) + " of table " + table + " has " + fault + ": " + reason, cause);
+        return new IllegalArgumentException(describe(key, fault) + ": " + reason, cause);
+    }
+
+    private String describe(K key, String fault) {
+        return "row " + shown(key) + " of table " + table + " has " + fault;
     }
 
     static String shown(Object key) {

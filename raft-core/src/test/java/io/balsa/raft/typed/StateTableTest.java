@@ -155,6 +155,17 @@ class StateTableTest {
     }
 
     @Test
+    void rowDuringConstructionIsRefused() {
+        class Seeded extends Tables {
+            Seeded() {
+                counts.put("apples", 1L);
+            }
+        }
+
+        assertThatThrownBy(Seeded::new).hasMessageContaining("table counts gets a row during construction");
+    }
+
+    @Test
     void tableAfterConstructionIsRefusedAndChangesNothing() {
         Bare bare = new Bare();
 
