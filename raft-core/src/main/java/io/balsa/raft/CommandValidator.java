@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
  * this interface in the state machine.
  *
  * <p>A node validates every command proposed to it, in a session or not, and the leader also validates those forwarded
- * to it. Entries already in the log are not validated.
+ * to it. Entries already in the log are not validated. A validator can also {@linkplain ApplicationLevel#require declare the
+ * application level} that a command needs.
  *
  * <p><b>Threads.</b> Called concurrently, by proposing threads and by the leader's consensus thread, so it must be fast
  * and must not block. It must not read the replicated state, which may change before the command is applied.

@@ -58,7 +58,7 @@ public interface StateMachine {
     /**
      * Reports that the cluster's application level rose; see {@link FeatureAdmin}. Every node calls it at the same position in the
      * log, between two commands, and again when it replays that part. It is not called for changes that a restored snapshot
-     * covers, so a state machine that depends on the level must save it in its snapshots. The level starts at 1.
+     * covers, so do not keep the level in a field: read {@link ApplicationLevel#current}. The level starts at 1.
      *
      * <p>It must be deterministic, and an exception stops the node, as for {@link #apply}.
      */

@@ -20,7 +20,7 @@
  *       obtained from a node.
  *   <li><b>Advanced, for applications:</b> {@link io.balsa.raft.CommandValidator}, {@link io.balsa.raft.QueryHandler},
  *       {@link io.balsa.raft.LeadershipListener}, {@link io.balsa.raft.ClusterView}, {@link io.balsa.raft.BatchStateMachine},
- *       {@link io.balsa.raft.StateContents} and {@link io.balsa.raft.SessionRetry}.
+ *       {@link io.balsa.raft.ApplicationLevel}, {@link io.balsa.raft.StateContents} and {@link io.balsa.raft.SessionRetry}.
  *   <li><b>SPI for database adapters:</b> {@link io.balsa.raft.DurableStateMachine},
  *       {@link io.balsa.raft.RecordChanges}, {@link io.balsa.raft.RecordSink}, {@link io.balsa.raft.FileSnapshots},
  *       {@link io.balsa.raft.FileCapture} and {@link io.balsa.raft.SnapshotFiles}.

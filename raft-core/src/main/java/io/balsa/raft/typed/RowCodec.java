@@ -1,6 +1,6 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.runtime.state.RowLoss;
+import io.balsa.raft.table.RowLoss;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.UUID;

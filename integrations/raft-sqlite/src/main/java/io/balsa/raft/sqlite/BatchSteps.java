@@ -2,7 +2,6 @@ package io.balsa.raft.sqlite;
 
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ValueFormat;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,14 +15,14 @@ final class BatchSteps {
         void run() throws SQLException;
     }
 
-    private record Step(int libraryLevel, ValueFormat format, Change change) {}
+    private record Step(ApplyScope.Saved scope, Change change) {}
 
     private final List<Step> steps = new ArrayList<>();
     private boolean incomplete;
     private boolean repeating;
 
     void add(Change change) {
-        steps.add(new Step(ApplyScope.libraryLevel(), ApplyScope.valueFormat(), change));
+        steps.add(new Step(ApplyScope.save(), change));
     }
 
     /** Returns whether the change was a step. */
@@ -35,24 +34,23 @@ final class BatchSteps {
         steps.clear();
     }
 
-    /** Runs each change at the library level of its first run. */
+    /** Runs each change at the levels of its first run. */
     void repeat() throws SQLException {
-        int libraryLevel = ApplyScope.libraryLevel();
-        ValueFormat format = ApplyScope.valueFormat();
+        ApplyScope.Saved outer = ApplyScope.save();
         List<Step> undone = List.copyOf(steps);
         steps.clear();
         incomplete = true;
         repeating = true;
         try {
             for (Step step : undone) {
-                ApplyScope.enter(step.libraryLevel(), step.format());
+                step.scope().enter();
                 step.change().run();
             }
         } catch (CommandFailedException e) { // the node would take it for the current command's, and go on
             throw new SQLException("an earlier command of the batch failed when it was repeated", e);
         } finally {
             repeating = false;
-            ApplyScope.enter(libraryLevel, format);
+            outer.enter();
         }
         incomplete = false;
     }

@@ -5,7 +5,6 @@ import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ValueFormat;
 import io.balsa.raft.sqlite.CheckedConnection.Work;
 import io.balsa.raft.sqlite.guard.Strictness;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection;
@@ -234,9 +233,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
         if (work == null || rolledBack) {
             return;
         }
-        int libraryLevel = ApplyScope.libraryLevel();
-        ValueFormat format = ApplyScope.valueFormat();
-        ApplyScope.enter(work.libraryLevel, work.format);
+        ApplyScope.Saved outer = work.scope.enter();
         try {
             if (lateChecks == null) {
                 checked.settle();
@@ -245,7 +242,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
             }
             steps.add(work);
         } finally {
-            ApplyScope.enter(libraryLevel, format);
+            outer.enter();
         }
     }
 
@@ -496,8 +493,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     /** A work that has thrown. As a step of the batch, it must throw in the same way again. */
     private final class ThrownWork implements BatchSteps.Change {
 
-        private final int libraryLevel = ApplyScope.libraryLevel();
-        private final ValueFormat format = ApplyScope.valueFormat();
+        private final ApplyScope.Saved scope = ApplyScope.save();
         private final Work<?> work;
         private final Exception exception;
 

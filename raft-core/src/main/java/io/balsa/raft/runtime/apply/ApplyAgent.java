@@ -7,6 +7,7 @@ import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.StateDivergedException;
+import io.balsa.raft.async.ThreadLevels;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Clock;
@@ -286,6 +287,7 @@ public final class ApplyAgent extends AbstractAgent {
             return 0; // abandoned: the state machine must not be used
         }
         turn.begin(pace.onCycleStart(committed.commitIndex()), pace.turnNanos());
+        int outerLevel = ThreadLevels.set(replicated.applicationLevel());
         try {
             return cycle();
         } catch (RuntimeException e) {
@@ -296,6 +298,7 @@ public final class ApplyAgent extends AbstractAgent {
             uncommitted.clear(); // their futures complete when the entries are applied again
             return 1;
         } finally {
+            ThreadLevels.set(outerLevel);
             loads.release();
             pace.onCycleEnd();
         }
@@ -338,9 +341,11 @@ public final class ApplyAgent extends AbstractAgent {
         }
         work += restore(commitIndex);
         if (!restorer.isPending() && !stopped) {
+            ThreadLevels.set(1); // a rebuild may clear the database, which must then equal a new one
             work += home.prepare(loads);
             resume();
         }
+        ThreadLevels.set(replicated.applicationLevel());
         if (!hasState()) {
             loads.dropOversized();
             return work;

@@ -8,6 +8,7 @@ import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.snapshot.SnapshotStreams;
 import io.balsa.raft.runtime.snapshot.StateSnapshots;
 import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.runtime.state.RestoreProgress;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -221,14 +222,19 @@ public final class Restorer {
             }
             stateMachineCalled = true;
             ReplicatedState.Sections sections = library.parseSupported(content.sections());
-            ApplyScope.enter(ApplyScope.OUTSIDE, sections.group().valueFormat());
+            GroupState group = sections.group();
+            ApplyScope.Saved outer = new ApplyScope.Saved(
+                            ApplyScope.OUTSIDE,
+                            group.valueFormat(),
+                            group.levels().application())
+                    .enter();
             try {
                 StateSnapshots.restore(stateMachine, content, source);
                 if (unverified) {
                     in.verifyRest();
                 }
             } finally {
-                ApplyScope.leave();
+                outer.enter();
             }
             library.restore(sections, source.info().last()); // last, so that a rejected snapshot changes nothing
         } catch (IOException | RuntimeException e) {

@@ -397,7 +397,8 @@ public final class ConsensusAgent extends AbstractAgent {
      * one write and one message per follower.
      */
     private int appendPaced(List<Proposal> due, long nowNanos) {
-        List<Proposal> batch = pacer.admit(due, nowNanos);
+        List<Proposal> admitted = pacer.admit(due, nowNanos);
+        List<Proposal> batch = core.role() == RaftRole.LEADER ? requests.withoutEarly(admitted) : admitted;
         takenProposals = batch;
         if (!batch.isEmpty()) {
             upkeep.beforeProposals(nowNanos);

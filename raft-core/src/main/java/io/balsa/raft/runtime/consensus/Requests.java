@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * Tracks the requests submitted to the core and decides their outcomes from its notices. Runs on the consensus thread;
@@ -38,6 +39,7 @@ public final class Requests {
     private final Completer completer;
     private final ByteBudget pendingBytes;
     private final Leadership leadership;
+    private final IntSupplier appendedLevel;
     private final AdminRequests admin;
     private final Consumer<Notice> observer;
     // Only the consensus agent uses these collections, unless the agent hangs: see failAll.
@@ -57,13 +59,16 @@ public final class Requests {
         }
     }
 
+    /** @param appendedLevel the application level at the end of the log */
     public Requests(
             Peers peers,
             ApplyAgent apply,
             Completer completer,
             ByteBudget pendingBytes,
             Leadership leadership,
+            IntSupplier appendedLevel,
             Consumer<Notice> observer) {
+        this.appendedLevel = appendedLevel;
         this.observer = observer;
         this.peers = peers;
         this.apply = apply;
@@ -137,6 +142,32 @@ public final class Requests {
             }
         }
         return arrived;
+    }
+
+    /**
+     * Refuses the proposals that need a higher application level than this leader's log ends with, and returns the rest. An activation
+     * counts before its commit, because no later entry can commit without it.
+     */
+    List<Proposal> withoutEarly(List<Proposal> batch) {
+        int level = appendedLevel.getAsInt();
+        for (int i = 0; i < batch.size(); i++) {
+            if (batch.get(i).neededLevel() > level) {
+                batch.stream().filter(each -> each.neededLevel() > level).forEach(this::refuseEarly);
+                return batch.stream()
+                        .filter(each -> each.neededLevel() <= level)
+                        .toList();
+            }
+        }
+        return batch;
+    }
+
+    /** Refuses a proposal whose application level is not active. */
+    public void refuseEarly(Proposal proposal) {
+        int level = proposal.neededLevel();
+        String message = "invalid command: it needs application level " + level
+                + ", which is not active; once every node supports that" + " level, run 'balsa upgrade --application "
+                + level + "'";
+        fail(List.of(proposal), new ProposalRefusedException(Reason.INVALID, message));
     }
 
     /**

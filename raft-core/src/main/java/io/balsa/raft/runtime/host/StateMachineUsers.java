@@ -6,6 +6,7 @@ import io.balsa.raft.QueryHandler;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.async.ThreadLevels;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.HashMap;
@@ -77,10 +78,13 @@ final class StateMachineUsers {
     /** The call may overlap the other group's apply thread, as every call of the second group would. */
     private static boolean hasSnapshotContent(StateMachine machine) {
         FirstByte sink = new FirstByte();
+        int outerLevel = ThreadLevels.set(1);
         try (SnapshotWriter view = machine.snapshot().orElse(out -> {})) {
             view.writeTo(sink);
         } catch (IOException | RuntimeException stoppedOrFailed) {
             // Only content proves state. A snapshot that fails for another reason is reported when a group takes one.
+        } finally {
+            ThreadLevels.set(outerLevel);
         }
         return sink.written;
     }

@@ -4,6 +4,7 @@ import io.balsa.raft.CommandValidator;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ProposalRefusedException.Reason;
 import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.async.ThreadLevels;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.NodeParts;
@@ -46,11 +47,25 @@ public final class CommandCheck {
     }
 
     /**
-     * Why the entry must not be appended; empty if it may be.
+     * Why the proposal must not be appended; empty if it may be. Also notes in the proposal which application level it needs.
      *
      * @throws IllegalArgumentException if the payload is a malformed session request
      */
-    public Optional<ProposalRefusedException> refusalOf(EntryKind kind, byte[] payload) {
+    public Optional<ProposalRefusedException> refusalOf(Proposal proposal) {
+        if (validators.isEmpty()) {
+            return refusalOf(proposal.kind(), proposal.command());
+        }
+        ThreadLevels.takeRequired();
+        int outerLevel = ThreadLevels.set(ThreadLevels.NONE); // a callback may propose on an apply thread
+        try {
+            return refusalOf(proposal.kind(), proposal.command());
+        } finally {
+            ThreadLevels.set(outerLevel);
+            proposal.needLevel(ThreadLevels.takeRequired());
+        }
+    }
+
+    private Optional<ProposalRefusedException> refusalOf(EntryKind kind, byte[] payload) {
         if (kind != EntryKind.SESSION) {
             return check(payload, 0);
         }

@@ -27,6 +27,7 @@ public class Proposal {
     private final byte[] command;
     private final RequestFuture<Applied> future;
     private Queueing queueing = Queueing.WAITS; // set before the proposal is shared
+    private int neededLevel; // likewise
 
     public Proposal(byte[] command) {
         this(EntryKind.COMMAND, command);
@@ -101,6 +102,15 @@ public class Proposal {
     public final Proposal queueAs(Queueing chosen) {
         queueing = chosen;
         return this;
+    }
+
+    /** The application level that the validators have required for this command; 0 if none. */
+    public final int neededLevel() {
+        return neededLevel;
+    }
+
+    final void needLevel(int level) {
+        neededLevel = level;
     }
 
     public final EntryKind kind() {

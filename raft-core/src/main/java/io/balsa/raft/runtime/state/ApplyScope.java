@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime.state;
 
+import io.balsa.raft.async.ThreadLevels;
+
 /**
  * Reports to the library's codecs whether the current thread is applying an entry, and at which library level. Applications
  * call codecs from their own {@code apply}, so the level cannot be passed as an argument.
@@ -20,6 +22,28 @@ public final class ApplyScope {
     private static final ThreadLocal<long[]> TIME_INDEX = ThreadLocal.withInitial(() -> new long[1]);
 
     private ApplyScope() {}
+
+    /** A scope with its application level, for work that runs later or on another thread. */
+    public record Saved(int libraryLevel, ValueFormat format, int applicationLevel) {
+
+        /** Makes this the thread's scope. Returns the previous scope, which the caller must enter again afterwards. */
+        public Saved enter() {
+            Saved outer = save();
+            ApplyScope.enter(libraryLevel, format);
+            ThreadLevels.set(applicationLevel);
+            return outer;
+        }
+    }
+
+    /** This thread's scope. */
+    public static Saved save() {
+        return saveAs(libraryLevel());
+    }
+
+    /** This thread's scope, with another library level or one of this class's constants. */
+    public static Saved saveAs(int libraryLevel) {
+        return new Saved(libraryLevel, valueFormat(), ThreadLevels.current());
+    }
 
     /** The library level at the entry that this thread is applying, or one of this class's constants. */
     public static int libraryLevel() {

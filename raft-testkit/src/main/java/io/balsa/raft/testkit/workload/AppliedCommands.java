@@ -3,7 +3,6 @@ package io.balsa.raft.testkit.workload;
 import io.balsa.raft.Command;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ValueFormat;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.List;
@@ -26,7 +25,7 @@ final class AppliedCommands {
      * @param reply the reply of the first state machine that applied it
      * @param machineName the name of that state machine
      * @param restored whether that state machine was restored from a snapshot
-     * @param libraryLevel the level at the call, on which the library's state machines and codecs depend, as they do on the format
+     * @param scope the levels and the format at the call, on which state machines and codecs depend
      */
     record Entry(
             Position position,
@@ -35,20 +34,11 @@ final class AppliedCommands {
             Reply reply,
             String machineName,
             boolean restored,
-            int libraryLevel,
-            ValueFormat format) {
+            ApplyScope.Saved scope) {
 
         /** Records the call that this thread is applying. */
         Entry(Position position, long time, Optional<EntryRun> run, Reply reply, String machineName, boolean restored) {
-            this(
-                    position,
-                    time,
-                    run,
-                    reply,
-                    machineName,
-                    restored,
-                    ApplyScope.libraryLevel(),
-                    ApplyScope.valueFormat());
+            this(position, time, run, reply, machineName, restored, ApplyScope.save());
         }
 
         /** The index of the command, or of the last one before the call of {@code advance}. */
@@ -58,14 +48,12 @@ final class AppliedCommands {
 
         /** Repeats the call on another state machine. A replay may run inside a server's own call, whose scope it then restores. */
         Reply replayOn(StateMachine machine) {
-            int outerLevel = ApplyScope.libraryLevel();
-            ValueFormat outerFormat = ApplyScope.valueFormat();
-            ApplyScope.enter(libraryLevel, format);
+            ApplyScope.Saved outer = scope.enter();
             try {
                 return run.map(command -> Reply.of(machine, new Command(command, index(), time)))
                         .orElseGet(() -> Reply.ofAdvance(machine, time));
             } finally {
-                ApplyScope.enter(outerLevel, outerFormat);
+                outer.enter();
             }
         }
 

@@ -1,11 +1,11 @@
 package io.balsa.raft.runtime.feature.forwarding;
 
 import io.balsa.raft.Applied;
+import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.message.ForwardedFailure;
 import io.balsa.raft.message.ForwardedProposal;
 import io.balsa.raft.runtime.request.Completer;
-import io.balsa.raft.runtime.request.FailedCommands;
 import io.balsa.raft.runtime.request.Proposal;
 
 /** A proposal forwarded by a follower, which receives the result. */
@@ -49,7 +49,9 @@ final class ForwardedCommand extends Proposal {
     @Override
     public void fail(RaftException failure, Completer completer) {
         ended = true;
-        if (!FailedCommands.isFailure(failure)) {
+        boolean isFinal = failure instanceof ProposalRefusedException refused
+                && refused.reason() == ProposalRefusedException.Reason.INVALID;
+        if (!isFinal) {
             intake.failed(request, failure);
         } else if (explains) {
             intake.explain(request, ForwardedFailure.Reason.FAILED, failure);

@@ -5,6 +5,7 @@ import io.balsa.raft.identity.IdentityRules;
 /** The parts of this feature that the replica's other parts use. */
 public record HistoryParts(
         IdentityRules rules,
+        PeerLinks links,
         Stamper stamper,
         HistoryProbes probes,
         HistoryGate gate,

@@ -169,14 +169,15 @@ public final class LevelTrials {
         }
 
         private void run(Runnable work) {
-            ApplyScope.enter(levels.library(), current.valueFormat());
+            ApplyScope.Saved outer =
+                    new ApplyScope.Saved(levels.library(), current.valueFormat(), levels.application()).enter();
             try {
                 work.run();
                 end(Optional.empty());
             } catch (Throwable e) {
                 end(Optional.of(e));
             } finally {
-                ApplyScope.leave();
+                outer.enter();
             }
         }
 

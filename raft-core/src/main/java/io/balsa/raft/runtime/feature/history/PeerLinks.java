@@ -27,6 +27,7 @@ public final class PeerLinks {
         private volatile Release release = Release.UNKNOWN;
         private volatile boolean hasHistory;
         private volatile int maxLibrary;
+        private volatile int maxApplication = Integer.MAX_VALUE;
         private long nextProbeNanos;
         private long nextNoticeNanos;
 
@@ -52,6 +53,7 @@ public final class PeerLinks {
         Link link = link(message.from());
         link.hasHistory = peer.history().exists();
         link.maxLibrary = peer.supported().maxLibrary();
+        link.maxApplication = peer.supported().maxApplication();
         if (peer.isAbsent() && !(message instanceof LevelReply)) {
             return false;
         }
@@ -79,6 +81,12 @@ public final class PeerLinks {
     int maxLibrary(NodeId peer) {
         Link link = links.get(peer);
         return link == null ? 0 : link.maxLibrary;
+    }
+
+    /** The highest application level that the peer last reported to support; unlimited if it has sent nothing. */
+    public int maxApplication(NodeId peer) {
+        Link link = links.get(peer);
+        return link == null ? Integer.MAX_VALUE : link.maxApplication;
     }
 
     long probeIntervalNanos() {

@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.state;
+package io.balsa.raft.table;
 
 import org.jspecify.annotations.Nullable;
 
