@@ -247,8 +247,8 @@ public final class RaftConfig {
     }
 
     /**
-     * Whether a follower forwards proposals to the leader instead of refusing them; see {@link RaftNode#propose}. May
-     * differ between servers. Default false.
+     * Whether a follower forwards proposals to the leader instead of refusing them; see {@link RaftNode#propose}. Such a node
+     * also holds commands and reads while the leadership moves. May differ between servers. Default false.
      */
     public boolean forwardProposals() {
         return set.forwardProposals;

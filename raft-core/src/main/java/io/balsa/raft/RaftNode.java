@@ -155,6 +155,10 @@ public interface RaftNode extends AutoCloseable {
      * <p>The read waits until this node has applied the read index. On a follower that is partitioned after learning
      * that index, it waits until the partition heals.
      *
+     * <p>With {@link RaftConfig#forwardProposals}, a read that loses its leader waits for the next one and gets a fresh read index.
+     * It waits for at most an election timeout, or {@link RaftConfig#maxQueueDelay} if that is set and shorter. The time for which
+     * the leader has been silent counts toward the election timeout.
+     *
      * @param policy the required consistency
      * @param query must be read-only and fast, because it delays commands. An exception fails only this read
      * @return the query's result; or a {@link NotLeaderException} (no leader is known or it was lost),

@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.consensus;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import java.util.List;
 
@@ -44,6 +45,13 @@ public final class Cycle {
         long lastIndex = core.lastIndex();
         step(new Input.Proposed(requests.propose(List.of(entry)), entry.kind(), List.of(entry.command())));
         return core.lastIndex() != lastIndex;
+    }
+
+    /** Asks the core for a read index for these reads, and returns the number of their batch. */
+    public long read(List<PendingRead<?>> batch) {
+        long number = requests.read(batch);
+        step(new Input.ReadRequested(number));
+        return number;
     }
 
     /** Carries out the core's pending Ready, if there is one: writes its entries, sends its messages and publishes its commits. */

@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime.consensus;
 
-import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.agent.Clock;
@@ -52,8 +51,7 @@ public final class ReadProbe implements Duty {
         // Health reports a missing leader or a full disk separately, and a retry would fail again at once.
         failing = timedOut || (waitNanos >= thresholdNanos && core.leader().isPresent() && !core.isDiskFull());
         if (failing && !requests.isReading(ownRead)) {
-            ownRead = requests.read(List.of());
-            cycle.step(new Input.ReadRequested(ownRead));
+            ownRead = cycle.read(List.of());
             cycle.dispatch();
         }
     }

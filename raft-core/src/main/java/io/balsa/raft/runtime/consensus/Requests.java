@@ -50,6 +50,7 @@ public final class Requests {
     private long lastBatch;
     private long lastRead;
     private BiPredicate<Proposal, RaftException> reclaims = (proposal, refusal) -> false;
+    private BiPredicate<Long, List<PendingRead<?>>> reclaimsReads = (number, batch) -> false;
 
     /** A submitted batch. Its proposals from position {@code from} onwards still await a notice from the core. */
     private record Proposed(long batch, int from, List<Proposal> proposals) {
@@ -87,6 +88,11 @@ public final class Requests {
         reclaims = taker;
     }
 
+    /** Likewise offers each batch of reads that the core refuses as {@code NOT_LEADER}, with the batch's number. */
+    public void offerRefusedReadsTo(BiPredicate<Long, List<PendingRead<?>>> taker) {
+        reclaimsReads = taker;
+    }
+
     CallbackRequests callbacks() {
         return apply.callbackRequests();
     }
@@ -111,7 +117,14 @@ public final class Requests {
         } else if (notice instanceof Notice.LeaseReady ready) {
             apply.readAt(ready.index(), take(ready.read()), Optional.of(leadership.leaseUntil(ready.untilNanos())));
         } else if (notice instanceof Notice.ReadFailed failed) {
-            failReads(take(failed.read()), refusal(failed.reason()));
+            onReadFailed(failed);
+        }
+    }
+
+    private void onReadFailed(Notice.ReadFailed failed) {
+        List<PendingRead<?>> batch = take(failed.read());
+        if (failed.reason() != Notice.Refusal.NOT_LEADER || !reclaimsReads.test(failed.read(), batch)) {
+            failReads(batch, refusal(failed.reason()));
         }
     }
 
@@ -329,7 +342,7 @@ public final class Requests {
         }
     }
 
-    private void failReads(List<PendingRead<?>> batch, RaftException failure) {
+    public void failReads(List<PendingRead<?>> batch, RaftException failure) {
         if (!batch.isEmpty()) {
             apply.execute(() -> batch.forEach(read -> read.fail(failure, completer)));
         }

@@ -41,6 +41,10 @@ final class Hold {
                 : Math.min(electionTimeoutNanos, config.maxQueueDelay().toNanos());
     }
 
+    long limitNanos() {
+        return limitNanos;
+    }
+
     boolean isActive() {
         return active;
     }
