@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.apply;
 import io.balsa.raft.CorruptStateException;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.async.ThreadLevels;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.agent.NodeLog;
@@ -341,6 +342,7 @@ public final class Database {
                 return 1;
             }
             if (state.quarantine().isImposed() && !savedAsQuarantined) {
+                ThreadLevels.set(state.replicated().applicationLevel());
                 commit(); // records the quarantine
                 return 1;
             }
@@ -404,6 +406,7 @@ public final class Database {
         /** Commits fresh records after the data was restored or cleared. */
         @Override
         public void onRestored() {
+            ThreadLevels.set(state.replicated().applicationLevel());
             machine.commit(journal.replace(capture()));
             becomeReady();
             rebuild.onReplaced();

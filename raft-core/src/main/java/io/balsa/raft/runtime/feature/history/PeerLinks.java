@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.identity.HistoryRules;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.agent.Clock;
@@ -53,7 +54,10 @@ public final class PeerLinks {
         Link link = link(message.from());
         link.hasHistory = peer.history().exists();
         link.maxLibrary = peer.supported().maxLibrary();
-        link.maxApplication = peer.supported().maxApplication();
+        // Any other message may be a late one from a process that ran another build.
+        if (HistoryRules.isFromLeader(message) && message.term() >= core.currentTerm()) {
+            link.maxApplication = peer.supported().maxApplication();
+        }
         if (peer.isAbsent() && !(message instanceof LevelReply)) {
             return false;
         }
@@ -83,7 +87,7 @@ public final class PeerLinks {
         return link == null ? 0 : link.maxLibrary;
     }
 
-    /** The highest application level that the peer last reported to support; unlimited if it has sent nothing. */
+    /** The highest application level that the peer supported when it last led; unlimited if it has not led. */
     public int maxApplication(NodeId peer) {
         Link link = links.get(peer);
         return link == null ? Integer.MAX_VALUE : link.maxApplication;
