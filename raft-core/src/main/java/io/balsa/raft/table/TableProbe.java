@@ -16,6 +16,11 @@ public final class TableProbe {
 
         /** The rows are a live view of the keys and encoded values, in the order of the keys. */
         void declared(Object stateMachine, String name, Iterable<Map.Entry<Comparable<?>, byte[]>> rows);
+
+        /** Whether another build may have stored the rows. The view then encodes each value again, as a comparison of replicas does. */
+        default boolean mixesBuilds() {
+            return false;
+        }
     }
 
     private static final ThreadLocal<@Nullable Listener> CURRENT = new ThreadLocal<>();

@@ -107,6 +107,7 @@ final class SeedRuns<M extends StateMachine> {
                 simulation.application(), plan.config().maxCommandBytes(), trace.map(text -> text::logNow));
         ClusterRun run = new ClusterRun(plan, new SeededDecisions(plan), workload, trace.map(text -> text));
         simulation.clientSetup().ifPresent(run::addClients);
+        simulation.application().upgrade().ifPresent(upgrade -> run.addUpgrade(upgrade.oldLevel(), upgrade.newLevel()));
         try {
             RunResult result = run.run();
             Optional<UserFault> closeFailure = workload.closeMachines();

@@ -5,6 +5,7 @@ import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.workload.Application;
 import io.balsa.raft.testkit.workload.ByteFormat;
+import io.balsa.raft.testkit.workload.Upgrade;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  * acknowledged command is applied exactly once, a refused one never. Results are linearizable, the cluster recovers
  * when faults end, and Raft's invariants hold. {@link #state} adds state comparison, and {@link #queries} checks read
  * results. A {@link io.balsa.raft.TimedStateMachine} must also report the same deadlines everywhere.
+ * {@link #upgradeFrom} adds a rolling deployment.
  *
  * <p><b>Determinism.</b> A seed gives the same run on every machine if the state machine and the supplied functions are
  * deterministic: {@link #commands} and {@link #queries} must depend only on their argument.
@@ -90,7 +92,12 @@ public final class Simulation<M extends StateMachine> {
     public static <M extends StateMachine> Simulation<M> of(Supplier<M> machines) {
         Objects.requireNonNull(machines, "machines");
         return new Simulation<>(new Application<>(
-                machines, Simulation::randomCommand, Optional.empty(), ByteFormat::of, Optional.empty()));
+                machines,
+                Simulation::randomCommand,
+                Optional.empty(),
+                ByteFormat::of,
+                Optional.empty(),
+                Optional.empty()));
     }
 
     private static byte[] randomCommand(RandomGenerator random) {
@@ -180,6 +187,31 @@ public final class Simulation<M extends StateMachine> {
     public Simulation<M> state(Function<M, Object> state) {
         Objects.requireNonNull(state, "state");
         return with(".state(...)", it -> it.application = application.withState(state));
+    }
+
+    /**
+     * Tests the deployment of this simulation's state machine over its previous build. The cluster starts on the old build. During the
+     * faults, its servers are upgraded one at a time, some are rolled back and upgraded again, and then the new
+     * {@linkplain io.balsa.raft.ApplicationLevel application level} is activated. Until then, both builds must give the same results and
+     * deadlines, and must restore each other's snapshots.
+     *
+     * <p>Let {@link #commands} draw both old and new commands. Clients send them from the start, and a refusal is no failure.
+     * {@link #queries} and {@link #state} read only the new build.
+     *
+     * @param oldMachines creates the state machines of the old build, under the rules of {@link #of}
+     * @param oldLevel the highest level of the old build, at which the cluster starts; at least 1
+     * @param newLevel the highest level of the new build; equal to {@code oldLevel} if it adds none
+     */
+    public Simulation<M> upgradeFrom(Supplier<? extends StateMachine> oldMachines, int oldLevel, int newLevel) {
+        Objects.requireNonNull(oldMachines, "oldMachines");
+        if (oldLevel < 1 || newLevel < oldLevel) {
+            throw new IllegalArgumentException(
+                    "application levels start at 1 and never fall, so there is no upgrade from " + oldLevel + " to "
+                            + newLevel);
+        }
+        return with(
+                ".upgradeFrom(..., " + oldLevel + ", " + newLevel + ")",
+                it -> it.application = application.withUpgrade(new Upgrade(oldMachines, oldLevel, newLevel)));
     }
 
     /**

@@ -42,8 +42,8 @@ public record SimulationFailure(
         /** A query's result differs from that of a replay on a new state machine. */
         READ,
         /**
-         * On every replica, a command or the passing of time made the state machine throw or return null. This kind also covers a state
-         * machine that modified a result after returning it, or threw on close.
+         * On every replica, a command, a new level or the passing of time made the state machine throw or return null. This kind also
+         * covers a state machine that modified a result after returning it, or threw on close.
          */
         EXCEPTION,
         /** The supplier of state machines threw, or returned null or a state machine that is not new. */

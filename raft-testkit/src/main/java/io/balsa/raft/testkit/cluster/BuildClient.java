@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,12 +44,18 @@ final class BuildClient {
     }
 
     void start() {
+        start(server -> true);
+    }
+
+    /** Starts, and skips the requests for servers that do not match at their time. */
+    void start(Predicate<SimulatedServer> isTarget) {
         for (long at = 0; at < run.plan().timing().chaosNanos(); at += draws.between(1, MAX_GAP_NANOS)) {
             run.world().in(at, () -> {
                 SimulatedServer any =
                         run.servers().get(draws.nextInt(run.servers().size()));
-                (draws.chance(0.3) ? any : run.nemesis().leader().orElse(any))
-                        .node()
+                Optional.of(draws.chance(0.3) ? any : run.nemesis().leader().orElse(any))
+                        .filter(isTarget)
+                        .flatMap(SimulatedServer::node)
                         .ifPresent(this::send);
             });
         }

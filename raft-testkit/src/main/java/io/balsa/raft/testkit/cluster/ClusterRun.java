@@ -18,6 +18,7 @@ import io.balsa.raft.testkit.plan.Decisions;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.SeededDecisions;
 import io.balsa.raft.testkit.plan.Trait;
+import io.balsa.raft.testkit.workload.NoLevel;
 import io.balsa.raft.testkit.workload.OutcomeCounts;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.workload.Workload;
@@ -68,6 +69,7 @@ public final class ClusterRun {
     private int fullCheckEvery = FULL_CHECK_INTERVAL; // in events; most checks run after every event
     private Optional<Violation> violationWhileBlocked = Optional.empty();
     private Optional<UserClients> userClients = Optional.empty();
+    private Optional<LevelRollout> upgrade = Optional.empty();
     private boolean recovered;
     private boolean serverIsBlocked;
     private boolean checksClients = true;
@@ -159,6 +161,11 @@ public final class ClusterRun {
         userClients = Optional.of(new UserClients(this, setup));
     }
 
+    /** Starts the servers on the workload's old build, and deploys its new build during the faults. */
+    public void addUpgrade(int oldLevel, int newLevel) {
+        upgrade = Optional.of(new LevelRollout(this, oldLevel, newLevel));
+    }
+
     /** Restores the settings that the operator changed. */
     void restoreSettings() {
         for (SimulatedServer server : servers) {
@@ -220,19 +227,24 @@ public final class ClusterRun {
     /** Runs until the end or the first violation. */
     public RunResult run() {
         return run(() -> {
-            if (plan.has(Trait.OVERLOAD)) {
-                overload.during(this::runChaosPhase);
-            } else {
-                runChaosPhase();
-            }
-            selfManagement.ifPresentOrElse(
-                    cluster -> new SettlingPhase(this, cluster).run(), () -> new LivenessPhase(this).run());
-            if (recovered && plan.has(Trait.MIXED_BUILDS)) {
-                deployments.finish();
-            }
-            finish();
+            runPhases();
             runScenario();
         });
+    }
+
+    /** Runs the faults, the recovery and the final checks. */
+    void runPhases() {
+        if (plan.has(Trait.OVERLOAD)) {
+            overload.during(this::runChaosPhase);
+        } else {
+            runChaosPhase();
+        }
+        selfManagement.ifPresentOrElse(
+                cluster -> new SettlingPhase(this, cluster).run(), () -> new LivenessPhase(this).run());
+        if (recovered && plan.has(Trait.MIXED_BUILDS)) {
+            deployments.finish();
+        }
+        finish();
     }
 
     /** Runs the checks that are only possible at the end. */
@@ -314,6 +326,9 @@ public final class ClusterRun {
         if (plan.has(Trait.THIN_LINKS) && selfManagement.isEmpty()) {
             new FullLinksScenario(new ScriptedRun(FullLinks.plan(plan.seed(), /* windows= */ 1), trace)).run(coverage);
         }
+        if (LevelScenario.follows(plan)) {
+            new LevelScenario(plan, trace, coverage).run();
+        }
     }
 
     private void countOutcomes(OutcomeCounts outcomes) {
@@ -342,6 +357,7 @@ public final class ClusterRun {
         userClients.ifPresent(UserClients::start);
         nemesis.start(decisions.scheduledFaults());
         operator.start(decisions.adminActions());
+        upgrade.ifPresent(LevelRollout::start);
         if (plan.has(Trait.MIXED_BUILDS)) {
             deployments.start();
         }
@@ -441,7 +457,7 @@ public final class ClusterRun {
         }
         serverIsBlocked = true;
         try {
-            advanceUnchecked(nanos);
+            NoLevel.run(() -> advanceUnchecked(nanos));
         } catch (Violation found) {
             // Throw it later: if the blocked process has crashed, its exceptions are discarded.
             violationWhileBlocked = Optional.of(found);
@@ -467,6 +483,10 @@ public final class ClusterRun {
 
     Optional<SelfManagement> selfManagement() {
         return selfManagement;
+    }
+
+    Optional<LevelRollout> upgrade() {
+        return upgrade;
     }
 
     Optional<Watchers> watchers() {

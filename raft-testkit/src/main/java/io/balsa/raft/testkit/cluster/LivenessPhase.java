@@ -87,6 +87,10 @@ final class LivenessPhase {
         MinorityChecks minority = new MinorityChecks(run, boundNanos);
         minority.checkOnCleanHealth();
         requireConvergence(() -> membersOf(supervisor.startable()), "the cluster");
+        run.upgrade().ifPresent(rollout -> {
+            rollout.finish(boundNanos);
+            requireConvergence(() -> membersOf(supervisor.startable()), "the upgraded cluster");
+        });
         run.watchers().ifPresent(watchers -> watchers.finish(membersOf(supervisor.startable()), boundNanos));
         requireAllCompleted();
         run.checkRecovered();

@@ -96,6 +96,9 @@ final class ServerDatabase implements SimulatedCorruption.Rules {
     }
 
     private void onStep(SimulatedDatabase.Step step) {
+        if (step == SimulatedDatabase.Step.COMMIT || step == SimulatedDatabase.Step.DATA_REPLACED) {
+            server.levelTracker().ifPresent(tracker -> tracker.check("a commit"));
+        }
         if (step == SimulatedDatabase.Step.COMMIT) {
             setup.observer().onTransaction(server);
             if (!draws.chance(0.05)) {

@@ -31,6 +31,7 @@ import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.workload.Timers;
+import io.balsa.raft.testkit.workload.Upgrade;
 import io.balsa.raft.testkit.workload.Workload;
 import io.balsa.raft.testkit.world.MachineAdapter;
 import io.balsa.raft.testkit.world.ServerClock;
@@ -43,6 +44,7 @@ import io.balsa.raft.testkit.world.WorldScheduler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -110,6 +112,9 @@ final class SimulatedServer extends SimulatedProcess {
     private SupportedLevels installedLevels = SupportedLevels.DEFAULT;
     private SupportedLevels runningLevels = installedLevels;
     private int installedBuild;
+    private int runningBuild;
+    private boolean tracksLevels;
+    private Optional<LevelTracker> levelTracker = Optional.empty();
     private Optional<Build> build = Optional.empty();
     private LogPosition newestSnapshot = LogPosition.ZERO;
     private long stallNanos;
@@ -379,6 +384,20 @@ final class SimulatedServer extends SimulatedProcess {
         installedBuild = version;
     }
 
+    /** The version of the application in its latest incarnation. */
+    int runningBuild() {
+        return runningBuild;
+    }
+
+    /** Gives each later process a {@link LevelTracker}. */
+    void trackLevels() {
+        tracksLevels = true;
+    }
+
+    Optional<LevelTracker> levelTracker() {
+        return levelTracker;
+    }
+
     /** The build of its latest incarnation, if the plan has builds. */
     Optional<Build> build() {
         return build;
@@ -435,7 +454,8 @@ final class SimulatedServer extends SimulatedProcess {
                 .segmentBytes(setup.plan.sizes().segmentBytes())
                 .scrubBytesPerSecond(setup.plan.faults().contains(Fault.BIT_ROT) ? SCRUB_BYTES_PER_SECOND : 0)
                 .build();
-        StateMachine newMachine = setup.workload.machine(number);
+        runningBuild = installedBuild;
+        StateMachine newMachine = setup.workload.machine(number, runningBuild);
         if (setup.plan.has(Trait.MIXED_BUILDS) || setup.plan.has(Trait.FAILING_COMMANDS)) {
             build = Optional.of(new Build(newMachine, installedBuild));
         }
@@ -469,12 +489,7 @@ final class SimulatedServer extends SimulatedProcess {
 
     private NodeParts partsOf(StateMachine newMachine, FileStorage storage) {
         NodeParts.Options options = new NodeParts.Options(
-                        /* counts= */ true,
-                        Map.of(),
-                        newMachine instanceof CommandValidator own
-                                ? List.of(own)
-                                : InvalidCommands.validators(setup.plan, number),
-                        database.contents.takeRebuildRequest())
+                        /* counts= */ true, Map.of(), validatorsOf(newMachine), database.contents.takeRebuildRequest())
                 .withExplicitBootstrap(explicitBootstrap);
         boolean hasPolicy = !runningLevels.equals(SupportedLevels.BASELINE); // the first release lacks it
         return new NodeParts(
@@ -493,6 +508,17 @@ final class SimulatedServer extends SimulatedProcess {
                         .orElse(options));
     }
 
+    private List<CommandValidator> validatorsOf(StateMachine newMachine) {
+        if (newMachine instanceof CommandValidator own) {
+            return List.of(own);
+        }
+        List<CommandValidator> validators = new ArrayList<>(InvalidCommands.validators(setup.plan, number));
+        if (tracksLevels && runningBuild == Upgrade.NEW_BUILD) {
+            validators.add(LevelTracker::validate);
+        }
+        return validators;
+    }
+
     /** The scenario of self-managed nodes uses only the workload's commands, so it needs no journal. */
     private StateMachine withJournal(StateMachine newMachine) {
         if (!setup.plan.has(Trait.SCRIPTED) || managed.isPresent()) {
@@ -507,11 +533,12 @@ final class SimulatedServer extends SimulatedProcess {
         Optional<SimulatedCheckpoints> checkpoints = setup.plan.has(Trait.FILE_SNAPSHOTS)
                 ? Optional.of(new SimulatedCheckpoints(disk(), this::isDiskFull, setup.coverage))
                 : Optional.empty();
+        levelTracker = tracksLevels ? Optional.of(new LevelTracker(newMachine, this, setup)) : Optional.empty();
         MachineAdapter adapter = new MachineAdapter(
-                newMachine,
+                levelTracker.isPresent() ? levelTracker.get() : newMachine,
                 this::spendTimeOn,
                 () -> setup.observer.onCaptured(this),
-                database.connect(newMachine),
+                database.connect(levelTracker.map(LevelTracker::stored).orElse(newMachine)),
                 checkpoints,
                 setup.coverage);
         return setup.plan.has(Trait.BATCH_APPLY) ? adapter.batched() : adapter.unbatched();

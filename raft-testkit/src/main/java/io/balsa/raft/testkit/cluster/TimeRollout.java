@@ -27,7 +27,7 @@ final class TimeRollout {
 
     /** Must be called before the servers start. */
     void start() {
-        if (run.plan().hasMildFaults() || !draws.chance(0.3)) {
+        if (run.upgrade().isPresent() || run.plan().hasMildFaults() || !draws.chance(0.3)) {
             return;
         }
         run.servers().forEach(server -> server.install(OLD));
@@ -67,6 +67,9 @@ final class TimeRollout {
 
     /** Completes the rollout in a cluster without faults. Returns false if the level is not active in time. */
     boolean finish(long boundNanos) {
+        if (run.upgrade().isPresent()) {
+            return run.oracle().time().isActive(); // that rollout activates the latest library level too
+        }
         ServerSupervisor supervisor = run.nemesis().supervisor();
         for (SimulatedServer server : installUpgrade()) {
             supervisor.stopIndefinitely(server);

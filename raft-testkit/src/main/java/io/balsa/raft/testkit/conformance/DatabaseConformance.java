@@ -1,10 +1,12 @@
 package io.balsa.raft.testkit.conformance;
 
+import io.balsa.raft.ApplicationLevel;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.FileSnapshots;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.storage.SnapshotFile;
+import io.balsa.raft.testkit.workload.NoLevel;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +25,8 @@ import java.util.Map;
  *
  * <p>A crash is imitated by copying the files of the open database, between calls and while a restore reads its input. The
  * copy is what a killed process would leave on disk, so it cannot reveal a missing fsync or a crash inside {@code commit}.
+ *
+ * <p>The checks run at {@linkplain ApplicationLevel application level} 1. As on a node, a constructor, {@code open} and {@code close} get no level.
  */
 public final class DatabaseConformance {
 
@@ -53,6 +57,13 @@ public final class DatabaseConformance {
          * @throws AssertionError if the state machine breaks the rule or throws; the message begins with the check's name
          */
         public void run(DatabaseUnderTest<?> subject, Path directory) {
+            var unused = ApplicationLevel.callAt(1, () -> {
+                runBody(subject, directory);
+                return this;
+            });
+        }
+
+        private void runBody(DatabaseUnderTest<?> subject, Path directory) {
             try (DatabaseFixture<?> fixture =
                     new DatabaseFixture<>(subject, Files.createTempDirectory(directory, name))) {
                 body.run(fixture);
@@ -242,9 +253,12 @@ public final class DatabaseConformance {
 
     private static void refusesASecondUser(DatabaseFixture<?> fixture) throws IOException {
         var replica = fixture.replicaAt(1);
-        try (DurableStateMachine second = replica.secondMachine()) {
-            Expect.refusal(RuntimeException.class, "Opening a database in use", () -> second.open((key, value) -> {}));
-        }
+        NoLevel.run(() -> {
+            try (DurableStateMachine second = replica.secondMachine()) {
+                Expect.refusal(
+                        RuntimeException.class, "Opening a database in use", () -> second.open((key, value) -> {}));
+            }
+        });
         replica.advanceTo(2);
         replica.reopenAndCheckLastCommit();
     }

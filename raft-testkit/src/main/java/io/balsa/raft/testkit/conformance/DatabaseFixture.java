@@ -6,6 +6,7 @@ import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.testkit.workload.NoLevel;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -52,12 +53,18 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
         return replica;
     }
 
+    private M create(Path directory) {
+        return NoLevel.call(() -> subject.create(directory));
+    }
+
     Path newDirectory() throws IOException {
         return Files.createTempDirectory(root, "db");
     }
 
     private static Optional<TimedStateMachine> asTimed(DurableStateMachine machine) {
-        return machine instanceof TimedStateMachine timed && timed.usesTime() ? Optional.of(timed) : Optional.empty();
+        return machine instanceof TimedStateMachine timed && NoLevel.call(timed::usesTime)
+                ? Optional.of(timed)
+                : Optional.empty();
     }
 
     /** The application's data, and the next deadline of a timed state machine. */
@@ -70,8 +77,8 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
 
     private static Map<Long, String> open(DurableStateMachine machine) {
         Map<Long, byte[]> records = new TreeMap<>();
-        machine.open(
-                (key, value) -> Expect.that(records.put(key, value) == null, "Record " + key + " was reported twice."));
+        NoLevel.run(() -> machine.open((key, value) ->
+                Expect.that(records.put(key, value) == null, "Record " + key + " was reported twice.")));
         return describe(records);
     }
 
@@ -139,7 +146,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
 
         private Replica(Path directory) {
             this.directory = directory;
-            machine = subject.create(directory);
+            machine = create(directory);
             time = asTimed(machine).isPresent() ? 1 : 0;
         }
 
@@ -148,7 +155,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
         }
 
         M secondMachine() {
-            return subject.create(directory);
+            return create(directory);
         }
 
         Object state() {
@@ -234,14 +241,15 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
         /** Closes and opens the database, which must then be exactly at its last commit. */
         void reopenAndCheckLastCommit() {
             close();
-            machine = subject.create(directory);
+            machine = create(directory);
             Expect.equal(open(machine()), records, "the records of the last commit");
             Expect.equal(state(), statesByRecords.get(records), "the data of the last commit");
         }
 
         /** Checks that a crash now would leave one of this replica's commits, or a database that can be rebuilt. */
         void checkCrash() throws IOException {
-            try (M recovered = subject.create(copyOf(directory))) {
+            M recovered = create(copyOf(directory));
+            try {
                 Map<Long, String> found = open(recovered);
                 if (found.isEmpty()) {
                     recovered.clear();
@@ -259,6 +267,8 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
                             statesByRecords.get(found),
                             "the state that was committed with the recovered records");
                 }
+            } finally {
+                NoLevel.run(recovered::close);
             }
         }
 
@@ -266,7 +276,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
             M closing = machine;
             machine = null;
             if (closing != null) {
-                closing.close();
+                NoLevel.run(closing::close);
             }
         }
     }

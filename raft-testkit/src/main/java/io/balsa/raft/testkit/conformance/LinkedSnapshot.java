@@ -5,6 +5,7 @@ import io.balsa.raft.FileSnapshots;
 import io.balsa.raft.SnapshotFiles;
 import io.balsa.raft.storage.FileManifest;
 import io.balsa.raft.storage.SnapshotFile;
+import io.balsa.raft.testkit.workload.NoLevel;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,7 +26,12 @@ final class LinkedSnapshot {
 
     LinkedSnapshot(FileSnapshots machine, Path directory) throws IOException {
         this.directory = directory;
-        try (FileCapture capture = machine.capture()) {
+        FileCapture capture = machine.capture();
+        NoLevel.run(() -> store(capture));
+    }
+
+    private void store(FileCapture capture) throws IOException {
+        try (capture) {
             for (SnapshotFile file : capture.files()) {
                 ByteArrayOutputStream content = new ByteArrayOutputStream();
                 entries.add(file.scan(block ->

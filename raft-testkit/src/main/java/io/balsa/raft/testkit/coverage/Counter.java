@@ -216,6 +216,10 @@ public enum Counter {
     RESTORES_AWAITED("restores awaited", 50),
     /** A rolling upgrade ended with all nodes at the new levels. */
     LEVELS_ACTIVATED("feature levels activated", 50),
+    /** A command was refused because the application level that it needs was not active. */
+    EARLY_COMMANDS_REFUSED("early commands refused", 50),
+    /** A command that needs a new application level was acknowledged. */
+    NEW_COMMANDS_APPLIED("commands of a new level applied", 50),
 
     /** A durable state machine continued from the applied index in its database. */
     DATABASES_RESUMED("databases resumed at startup", 500),

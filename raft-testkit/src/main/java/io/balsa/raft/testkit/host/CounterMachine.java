@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.host;
 
+import io.balsa.raft.ApplicationLevel;
 import io.balsa.raft.Command;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.SnapshotWriter;
@@ -43,6 +44,7 @@ final class CounterMachine implements StateMachine, QueryHandler {
     @Override
     public byte[] apply(Command command) {
         applyBlockingPoint.reach();
+        checkLevel();
         lastIndex = command.index();
         group.onCounted(ByteBuffer.wrap(command.data()).getLong(), ++count);
         return ByteBuffer.allocate(Long.BYTES).putLong(count).array();
@@ -50,6 +52,7 @@ final class CounterMachine implements StateMachine, QueryHandler {
 
     @Override
     public byte[] query(byte[] query) {
+        checkLevel();
         return ByteBuffer.allocate(Long.BYTES).putLong(count).array();
     }
 
@@ -59,6 +62,15 @@ final class CounterMachine implements StateMachine, QueryHandler {
             throw new Violation("F2", "a state machine at level " + level + " changes from " + from + " to " + to);
         }
         level = to;
+        checkLevel();
+    }
+
+    /** The groups of a host share their threads, but not their levels. */
+    private void checkLevel() {
+        if (ApplicationLevel.current() != level) {
+            throw new Violation(
+                    "F4", "a state machine at level " + level + " sees level " + ApplicationLevel.current());
+        }
     }
 
     @Override

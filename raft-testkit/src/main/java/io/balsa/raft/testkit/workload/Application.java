@@ -14,32 +14,39 @@ import java.util.random.RandomGenerator;
  * @param queries draws a query, if the application has any
  * @param describe formats a command
  * @param state extracts a state machine's state, if states are compared
+ * @param upgrade the deployment, if one is tested
  */
 public record Application<M extends StateMachine>(
         Supplier<M> machines,
         Function<RandomGenerator, byte[]> commands,
         Optional<Function<RandomGenerator, Function<M, Object>>> queries,
         Function<byte[], String> describe,
-        Optional<Function<M, Object>> state) {
+        Optional<Function<M, Object>> state,
+        Optional<Upgrade> upgrade) {
 
     /** Returns a copy with this command generator. */
     public Application<M> withCommands(Function<RandomGenerator, byte[]> generator) {
-        return new Application<>(machines, generator, queries, describe, state);
+        return new Application<>(machines, generator, queries, describe, state, upgrade);
     }
 
     /** Returns a copy with this query generator. */
     public Application<M> withQueries(Function<RandomGenerator, Function<M, Object>> queryGenerator) {
-        return new Application<>(machines, commands, Optional.of(queryGenerator), describe, state);
+        return new Application<>(machines, commands, Optional.of(queryGenerator), describe, state, upgrade);
     }
 
     /** Returns a copy with this command formatter. */
     public Application<M> withDescribe(Function<byte[], String> formatter) {
-        return new Application<>(machines, commands, queries, formatter, state);
+        return new Application<>(machines, commands, queries, formatter, state, upgrade);
     }
 
     /** Returns a copy that compares states. */
     public Application<M> withState(Function<M, Object> extractor) {
-        return new Application<>(machines, commands, queries, describe, Optional.of(extractor));
+        return new Application<>(machines, commands, queries, describe, Optional.of(extractor), upgrade);
+    }
+
+    /** Returns a copy that is deployed over an old build. */
+    public Application<M> withUpgrade(Upgrade deployment) {
+        return new Application<>(machines, commands, queries, describe, state, Optional.of(deployment));
     }
 
     /** Formats a command. A failure of the user's formatter must not hide the violation being reported. */

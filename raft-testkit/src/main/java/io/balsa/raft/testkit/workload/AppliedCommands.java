@@ -11,17 +11,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The commands and the advances of log time in a run, in apply order. Each has the reply of the first state machine
+ * The commands, advances of log time and level changes in a run, in apply order. Each has the reply of the first state machine
  * that applied it.
  */
 final class AppliedCommands {
 
     /**
-     * An applied command, or a call of {@code advance}.
+     * An applied command, or a call of {@code advance} or {@code levelChanged}.
      *
      * @param position the state machine's position afterwards
+     * @param levelBefore its application level before the call
      * @param time the log time
-     * @param run the command, stored as a batch of log entries with only one entry; empty for {@code advance}
+     * @param run the command, stored as a batch of log entries with only one entry; empty for the other calls
      * @param reply the reply of the first state machine that applied it
      * @param machineName the name of that state machine
      * @param restored whether that state machine was restored from a snapshot
@@ -29,6 +30,7 @@ final class AppliedCommands {
      */
     record Entry(
             Position position,
+            int levelBefore,
             long time,
             Optional<EntryRun> run,
             Reply reply,
@@ -38,10 +40,10 @@ final class AppliedCommands {
 
         /** Records the call that this thread is applying. */
         Entry(Position position, long time, Optional<EntryRun> run, Reply reply, String machineName, boolean restored) {
-            this(position, time, run, reply, machineName, restored, ApplyScope.save());
+            this(position, position.level(), time, run, reply, machineName, restored, ApplyScope.save());
         }
 
-        /** The index of the command, or of the last one before the call of {@code advance}. */
+        /** The index of the command, or of the last one before another call. */
         long index() {
             return position.index();
         }
@@ -51,16 +53,25 @@ final class AppliedCommands {
             ApplyScope.Saved outer = scope.enter();
             try {
                 return run.map(command -> Reply.of(machine, new Command(command, index(), time)))
-                        .orElseGet(() -> Reply.ofAdvance(machine, time));
+                        .orElseGet(() -> changesLevel()
+                                ? Reply.ofLevelChange(machine, levelBefore, position.level())
+                                : Reply.ofAdvance(machine, time));
             } finally {
                 outer.enter();
             }
         }
 
-        /** The formatted command, or the call of {@code advance}. */
+        /** The formatted command, or the other call. */
         String describe(Application<?> application) {
             return run.map(command -> application.format(command.copyOfPayload(index())))
-                    .orElse("advance(" + time + ")");
+                    .orElse(
+                            changesLevel()
+                                    ? "levelChanged(" + levelBefore + ", " + position.level() + ")"
+                                    : "advance(" + time + ")");
+        }
+
+        private boolean changesLevel() {
+            return levelBefore != position.level();
         }
     }
 
@@ -81,6 +92,19 @@ final class AppliedCommands {
     /** Creates the entry of a call of {@code advance} without recording it. */
     static Entry advance(long now, Reply reply, CheckedMachine<?> machine) {
         return new Entry(machine.position(), now, Optional.empty(), reply, machine.toString(), machine.isRestored());
+    }
+
+    /** Creates the entry of a call of {@code levelChanged} without recording it. */
+    static Entry levelChange(int from, Reply reply, CheckedMachine<?> machine) {
+        return new Entry(
+                machine.position(),
+                from,
+                /* time= */ 0,
+                Optional.empty(),
+                reply,
+                machine.toString(),
+                machine.isRestored(),
+                ApplyScope.save());
     }
 
     void add(Entry entry) {

@@ -4,10 +4,12 @@ import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.CommandValidator;
+import io.balsa.raft.FileSnapshots;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.runtime.state.ApplyScope;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -38,6 +40,9 @@ final class CheckedMachine<M extends StateMachine>
         /** Checks the reply to a call of {@code advance}. */
         void onAdvanced(CheckedMachine<M> machine, long now, Reply reply);
 
+        /** Checks the reply to a call of {@code levelChanged}. */
+        void onLevelChanged(CheckedMachine<M> machine, int from, Reply reply);
+
         /** Checks and returns the state machine's next deadline. */
         long nextDeadline(CheckedMachine<M> machine);
 
@@ -47,29 +52,40 @@ final class CheckedMachine<M extends StateMachine>
         /** Called if a state machine threw while its state was captured, written or restored. */
         void onFailure(CheckedMachine<M> machine, String operation, Throwable failure);
 
+        /** Called if a state machine threw while it restored a snapshot of the other build. */
+        void onForeignSnapshotFailure(CheckedMachine<M> machine, Throwable failure);
+
         /** Called after a restore. The state must now be the same as it was after the snapshot's last command. */
         void onRestored(CheckedMachine<M> machine);
     }
 
     private final int server;
     private final int incarnation;
-    private final M machine;
+    private final Instance<M> instance;
+    private final StateMachine machine;
     private final Checker<M> checker;
     private final Resources resources;
     private boolean restored;
     private Position position = Position.START;
+    private Position lastCommand = Position.START;
     private byte[] lastResult = new byte[0];
     private byte[] copyOfLastResult = new byte[0];
 
-    CheckedMachine(int server, int incarnation, M machine, Checker<M> checker, Resources resources) {
+    CheckedMachine(int server, int incarnation, Instance<M> instance, Checker<M> checker, Resources resources) {
         this.server = server;
         this.incarnation = incarnation;
-        this.machine = machine;
+        this.instance = instance;
+        machine = instance.machine();
         this.checker = checker;
         this.resources = resources;
     }
 
-    M machine() {
+    /** The state machine, unless it is of the old build. */
+    Optional<M> tested() {
+        return instance.tested();
+    }
+
+    StateMachine machine() {
         return machine;
     }
 
@@ -79,6 +95,11 @@ final class CheckedMachine<M extends StateMachine>
 
     Position position() {
         return position;
+    }
+
+    /** The position after the last command that it applied itself. */
+    Position lastCommand() {
+        return lastCommand;
     }
 
     /** Whether the state machine was restored from a snapshot. */
@@ -127,7 +148,9 @@ final class CheckedMachine<M extends StateMachine>
     @Override
     public void advance(long now) {
         Reply reply = Reply.ofAdvance(machine, now);
-        position = position.afterAdvance();
+        // The snapshot of a build without log time has no count of these calls, so an upgrade numbers them by index.
+        position = position.afterAdvance(
+                instance.build() == Instance.Build.ONLY ? position.advance() + 1 : ApplyScope.timeIndex());
         checker.onAdvanced(this, now, reply);
         checker.nextDeadline(this);
     }
@@ -149,8 +172,10 @@ final class CheckedMachine<M extends StateMachine>
 
     @Override
     public void levelChanged(int from, int to) {
-        machine.levelChanged(from, to);
-        Transactions.commit(machine);
+        Reply reply = Reply.ofLevelChange(machine, from, to);
+        position = position.afterLevelChange(to);
+        checker.onLevelChanged(this, from, reply);
+        checker.nextDeadline(this);
     }
 
     /** Whether the state machine's validator, if it has one, accepts this command. */
@@ -169,7 +194,8 @@ final class CheckedMachine<M extends StateMachine>
         }
         lastResult = reply.result();
         copyOfLastResult = lastResult.clone();
-        position = Position.ofCommand(command.index());
+        position = position.afterCommand(command.index());
+        lastCommand = position;
         Reply given = checker.onReply(this, command, reply);
         if (given.hasResult() && given.cause() instanceof CommandFailedException failed) {
             throw failed;
@@ -180,7 +206,7 @@ final class CheckedMachine<M extends StateMachine>
     @Override
     public Optional<SnapshotWriter> snapshot() {
         try {
-            Optional<SnapshotWriter> writer = IndexedSnapshot.snapshot(machine, position);
+            Optional<SnapshotWriter> writer = IndexedSnapshot.snapshot(instance, position);
             writer.ifPresent(resources::add); // a node that crashes does not close it
             return writer.map(CheckedWriter::new);
         } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
@@ -202,7 +228,11 @@ final class CheckedMachine<M extends StateMachine>
         public void writeTo(OutputStream out) throws IOException {
             WatchedStream stream = new WatchedStream(out);
             try {
-                writer.writeTo(stream);
+                if (machine instanceof FileSnapshots files && files.capturesFiles()) {
+                    NoLevel.run(() -> writer.writeTo(stream)); // as a node reads a FileCapture
+                } else {
+                    writer.writeTo(stream);
+                }
             } catch (IOException | RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
                 if (!stream.hasFailed()) {
                     checker.onFailure(CheckedMachine.this, "the writer of its snapshot", e);
@@ -220,7 +250,8 @@ final class CheckedMachine<M extends StateMachine>
 
     @Override
     public void restore(InputStream in) throws IOException {
-        position = IndexedSnapshot.readPosition(machine, in);
+        IndexedSnapshot.Origin origin = IndexedSnapshot.readOrigin(instance, in);
+        position = origin.position();
         lastResult = new byte[0];
         copyOfLastResult = lastResult;
         restored = true;
@@ -228,7 +259,11 @@ final class CheckedMachine<M extends StateMachine>
             machine.restore(in);
             Transactions.commitRestore(machine);
         } catch (IOException | RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
-            checker.onFailure(this, "restore(...)", e);
+            if (origin.build() == instance.build()) {
+                checker.onFailure(this, "restore(...)", e);
+            } else {
+                checker.onForeignSnapshotFailure(this, e);
+            }
             return;
         }
         checker.nextDeadline(this);
@@ -238,6 +273,7 @@ final class CheckedMachine<M extends StateMachine>
     @Override
     public String toString() {
         return "server " + server + (incarnation == 1 ? "" : " in incarnation " + incarnation)
+                + (instance.build() == Instance.Build.OLD ? " with the old build" : "")
                 + (restored ? ", restored from a snapshot," : "");
     }
 }

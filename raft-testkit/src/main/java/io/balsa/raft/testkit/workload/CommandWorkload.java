@@ -82,8 +82,13 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
     @Override
     public StateMachine machine(int server) {
+        return machine(server, Upgrade.NEW_BUILD);
+    }
+
+    @Override
+    public StateMachine machine(int server, int build) {
         return new CheckedMachine<>(
-                server, incarnations.merge(server, 1, Integer::sum), machines.create(), checker, resources);
+                server, incarnations.merge(server, 1, Integer::sum), machines.instanceOf(build), checker, resources);
     }
 
     private final class ReplyChecker implements Checker<M> {
@@ -118,20 +123,37 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
             String machineName = machine.toString();
             trace.ifPresent(sink -> sink.accept(machineName, "advances to " + now + " ms"));
             Optional<AppliedCommands.Entry> known = appliedCommands.at(machine.position());
-            if (known.isPresent()) {
-                if (known.get().time() != now) {
-                    fail(() -> new Violation(
-                            "T1",
-                            machineName + " advances to " + now + " ms, and "
-                                    + known.get().machineName() + " to "
-                                    + known.get().time()));
-                } else if (!known.get().reply().equals(reply)) {
-                    fail(() -> diagnoser.onDifferentReplies(known.get(), machineName, machine.isRestored(), reply));
-                }
-            } else if (reply.hasResult()) {
-                appliedCommands.add(AppliedCommands.advance(now, reply, machine));
+            if (known.isPresent() && known.get().time() != now) {
+                fail(() -> new Violation(
+                        "T1",
+                        machineName + " advances to " + now + " ms, and "
+                                + known.get().machineName() + " to "
+                                + known.get().time()));
             } else {
-                fail(() -> diagnoser.onNoResult(AppliedCommands.advance(now, reply, machine)));
+                onCall(AppliedCommands.advance(now, reply, machine));
+            }
+        }
+
+        @Override
+        public void onLevelChanged(CheckedMachine<M> machine, int from, Reply reply) {
+            trace.ifPresent(sink -> sink.accept(
+                    machine.toString(),
+                    "changes to application level " + machine.position().level()));
+            onCall(AppliedCommands.levelChange(from, reply, machine));
+        }
+
+        /** Records a call that is not a command, or compares it with the recorded one. */
+        private void onCall(AppliedCommands.Entry call) {
+            Optional<AppliedCommands.Entry> known = appliedCommands.at(call.position());
+            if (known.isPresent()) {
+                if (!known.get().reply().equals(call.reply())) {
+                    fail(() -> diagnoser.onDifferentReplies(
+                            known.get(), call.machineName(), call.restored(), call.reply()));
+                }
+            } else if (call.reply().hasResult()) {
+                appliedCommands.add(call);
+            } else {
+                fail(() -> diagnoser.onNoResult(call));
             }
         }
 
@@ -156,6 +178,11 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         }
 
         @Override
+        public void onForeignSnapshotFailure(CheckedMachine<M> machine, Throwable failure) {
+            fail(() -> diagnoser.onForeignSnapshotFailure(machine, failure));
+        }
+
+        @Override
         public void onRestored(CheckedMachine<M> machine) {
             trace.ifPresent(sink -> sink.accept(machine.toString(), "is restored to " + machine.position()));
             ledger.runRecordingViolation(() -> diagnoser.requireRestored(machine));
@@ -175,7 +202,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     @Override
     public Object stateOf(StateMachine machine) {
         CheckedMachine<M> checked = checked(machine);
-        machines.stateOf(checked.machine()).ifPresent(state -> {
+        machines.stateOf(checked).ifPresent(state -> {
             MachineState current =
                     new MachineState(checked.toString(), checked.position(), state, checked.isRestored());
             lastState
@@ -286,7 +313,9 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                 .read(policy, () -> observe(query, machine))
                 .handle(ledger.checking((QueryResult result, @Nullable Throwable failure) -> {
                     if (failure == null) {
-                        reads.add(new Read<>(machine.toString(), query, result));
+                        if (machine.tested().isPresent()) {
+                            reads.add(new Read<>(machine.toString(), query, result));
+                        }
                         countRead(isLocal, isLeader);
                         if (!isLocal) {
                             ledger.onRead(minIndex, result.position.index());
@@ -304,7 +333,8 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     }
 
     private QueryResult observe(Function<M, Object> query, CheckedMachine<M> machine) {
-        Object value = runQuery(query, machine.machine());
+        Object value =
+                machine.tested().isPresent() ? runQuery(query, machine.tested().get()) : "";
         return new QueryResult(value, hash(value), machine.position());
     }
 
@@ -348,6 +378,9 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     @Override
     public void finish() {
         ledger.finish();
+        diagnoser.differenceOfBuilds(appliedCommands.all()).ifPresent(fault -> {
+            throw fault;
+        });
         M replayed = machines.create();
         reads.sort(Comparator.comparing(read -> read.result.position));
         int next = checkReplayed(replayed, Position.START, 0);
@@ -373,7 +406,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                         new MachineState(
                                 REPLAY_NAME,
                                 position,
-                                machines.stateOf(replayed).orElseThrow(),
+                                machines.stateOf(replayed, position).orElseThrow(),
                                 /* restored= */ false)));
         return nextRead;
     }
@@ -396,7 +429,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         int next = first;
         while (next < reads.size() && reads.get(next).result.position.compareTo(position) <= 0) {
             Read<M> read = reads.get(next++);
-            Object expected = runQuery(read.query, replayed);
+            Object expected = position.read(() -> runQuery(read.query, replayed));
             if (read.result.hash != hash(read.result.value)) {
                 throw UserFault.of(
                         Kind.OPTION,

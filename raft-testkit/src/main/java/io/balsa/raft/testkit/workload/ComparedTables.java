@@ -17,6 +17,16 @@ final class ComparedTables implements TableProbe.Listener {
     private record Table(WeakReference<Object> machine, String name, Iterable<Map.Entry<Comparable<?>, byte[]>> rows) {}
 
     private final List<Table> tables = new ArrayList<>();
+    private final boolean mixesBuilds;
+
+    ComparedTables(Application<?> application) {
+        mixesBuilds = application.upgrade().isPresent();
+    }
+
+    @Override
+    public boolean mixesBuilds() {
+        return mixesBuilds;
+    }
 
     @Override
     public void declared(Object machine, String name, Iterable<Map.Entry<Comparable<?>, byte[]>> rows) {

@@ -40,12 +40,11 @@ final class Deadlines {
      * @throws UserFault if it throws, or differs from that of another state machine
      */
     long check(StateMachine machine, Position position, String machineName, boolean restored) {
-        if (!usesTime(machine)) {
-            return Long.MAX_VALUE;
-        }
         Seen seen;
         try {
-            seen = new Seen(((TimedStateMachine) machine).nextDeadline(), machineName, restored);
+            long deadline =
+                    usesTime(machine) ? position.read(((TimedStateMachine) machine)::nextDeadline) : Long.MAX_VALUE;
+            seen = new Seen(deadline, machineName, restored);
         } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
             throw diagnoser
                     .at(Kind.EXCEPTION, position, "nextDeadline() threw " + e + " on " + machineName)
@@ -58,7 +57,8 @@ final class Deadlines {
                     blamesSnapshot ? Kind.SNAPSHOT : Kind.DIVERGENCE,
                     position,
                     "after " + position + ", the next deadline is " + known + " but " + seen
-                            + (blamesSnapshot ? " so a snapshot may not hold every deadline" : ""));
+                            + (blamesSnapshot ? " so a snapshot may not hold every deadline" : "")
+                            + diagnoser.behaviourRemedy(position));
         }
         return seen.deadline;
     }

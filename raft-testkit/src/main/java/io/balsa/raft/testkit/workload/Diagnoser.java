@@ -24,7 +24,44 @@ final class Diagnoser<M extends StateMachine> {
     }
 
     private UserFault at(Kind kind, AppliedCommands.Entry entry, String description) {
-        return UserFault.at(kind, entry.index(), entry.describe(application), description);
+        return UserFault.at(
+                kind, entry.index(), entry.describe(application), description + restoreRemedy(kind, entry.position()));
+    }
+
+    /** The sentences to append to a fault that a restore during an upgrade may have caused. */
+    private String restoreRemedy(Kind kind, Position position) {
+        return application
+                .upgrade()
+                .filter(upgrade -> kind == Kind.SNAPSHOT || kind == Kind.READ)
+                .map(upgrade -> ". " + upgrade.restoreRemedy(position))
+                .orElse("");
+    }
+
+    /** The sentences to append to a difference at a position where both builds of an upgrade run. */
+    String behaviourRemedy(Position position) {
+        return application
+                .upgrade()
+                .filter(upgrade -> upgrade.allowsOldBuildAt(position))
+                .map(upgrade -> ". " + upgrade.behaviourRemedy())
+                .orElse("");
+    }
+
+    /** Finds an entry before the activation that the builds of an upgrade treat differently. A rollback could replay any such entry. */
+    Optional<UserFault> differenceOfBuilds(List<AppliedCommands.Entry> entries) {
+        return application
+                .upgrade()
+                .map(upgrade -> entries.stream()
+                        .filter(entry -> upgrade.allowsOldBuildAt(entry.position()))
+                        .toList())
+                .flatMap(replay::firstDifferenceOfBuilds)
+                .map(found -> divergenceOfBuilds(found.entry().orElseThrow(), found.description()));
+    }
+
+    private UserFault divergenceOfBuilds(AppliedCommands.Entry entry, String difference) {
+        return at(
+                Kind.DIVERGENCE,
+                entry,
+                "the builds diverge at " + locationOf(entry) + ": " + difference + behaviourRemedy(entry.position()));
     }
 
     /** A fault that first shows after this position. */
@@ -43,6 +80,10 @@ final class Diagnoser<M extends StateMachine> {
 
     /** Diagnoses a command that returned different results on two state machines. */
     UserFault onDifferentReplies(AppliedCommands.Entry known, String machineName, boolean restored, Reply reply) {
+        Optional<UserFault> ofBuilds = differenceOfBuilds(appliedCommands.upTo(known.position()));
+        if (ofBuilds.isPresent()) {
+            return ofBuilds.get().withCause(reply.cause());
+        }
         String difference = known.machineName() + " " + known.reply() + ", " + machineName + " " + reply;
         Optional<Difference> earlier = replay.firstDifference(appliedCommands.before(known.position()));
         Kind kind = known.restored() || restored ? Kind.SNAPSHOT : Kind.DIVERGENCE;
@@ -66,8 +107,8 @@ final class Diagnoser<M extends StateMachine> {
     UserFault onNoResult(AppliedCommands.Entry entry) {
         List<AppliedCommands.Entry> entries = new ArrayList<>(appliedCommands.before(entry.position()));
         entries.add(entry);
-        return replay.firstDifference(entries)
-                .map(found -> divergence(found, ""))
+        return differenceOfBuilds(entries)
+                .or(() -> replay.firstDifference(entries).map(found -> divergence(found, "")))
                 .orElseGet(() -> at(
                         Kind.EXCEPTION,
                         entry,
@@ -90,8 +131,10 @@ final class Diagnoser<M extends StateMachine> {
                             + ". The value that .state(...) returns needs equals, and must not contain anything"
                             + " that is specific to one instance");
         }
-        return replay.firstDifference(appliedCommands.upTo(position))
-                .map(found -> divergence(found, "; the run first revealed it after " + position + ": " + difference))
+        return differenceOfBuilds(appliedCommands.upTo(position))
+                .or(() -> replay.firstDifference(appliedCommands.upTo(position))
+                        .map(found ->
+                                divergence(found, "; the run first revealed it after " + position + ": " + difference)))
                 .orElseGet(() -> UserFault.of(
                         restored ? Kind.SNAPSHOT : Kind.STATE,
                         "the results of all commands up to " + position + " are equal and the states are not: "
@@ -99,6 +142,7 @@ final class Diagnoser<M extends StateMachine> {
                                 + ". New state machines to which the same commands were applied do not differ, so "
                                 + (restored
                                         ? "a snapshot does not hold all of the state"
+                                                + restoreRemedy(Kind.SNAPSHOT, position)
                                         : "the first diverging command is unknown")));
     }
 
@@ -106,7 +150,7 @@ final class Diagnoser<M extends StateMachine> {
     UserFault onChangedResult(CheckedMachine<M> machine) {
         String difference = "the state machine of " + machine
                 + " has changed an array that it had returned as a result; the proposer would get the changed one";
-        return at(Kind.EXCEPTION, Position.ofCommand(machine.position().index()), difference);
+        return at(Kind.EXCEPTION, machine.lastCommand(), difference);
     }
 
     /** Reports a state that could not be captured, written or restored. */
@@ -114,19 +158,35 @@ final class Diagnoser<M extends StateMachine> {
         return UserFault.of(
                         Kind.SNAPSHOT,
                         "the state machine of " + machine + " threw " + failure + " in " + operation + ", after "
-                                + machine.position())
+                                + machine.position()
+                                + (machine.position().level() > 1
+                                        ? restoreRemedy(Kind.SNAPSHOT, machine.position())
+                                        : ""))
+                .withCause(failure);
+    }
+
+    /** Reports a snapshot that only the other build of an upgrade can restore. An early command may have put the unknown data there. */
+    UserFault onForeignSnapshotFailure(CheckedMachine<M> machine, Throwable failure) {
+        String details = " after " + machine.position() + ": server " + machine.server() + " threw " + failure + ". ";
+        String description = machine.tested().isPresent()
+                ? "the new build cannot restore a snapshot that the old build took" + details
+                        + "Keep reading the old format; in restore, ApplicationLevel.current() is the snapshot's level"
+                : "the old build cannot restore a snapshot that the new build took" + details
+                        + application.upgrade().orElseThrow().formatRemedy();
+        return differenceOfBuilds(appliedCommands.upTo(machine.position()))
+                .orElseGet(() -> UserFault.of(Kind.SNAPSHOT, description))
                 .withCause(failure);
     }
 
     /** Checks that a restored state machine equals one that applied every command, if states are compared. */
     void requireRestored(CheckedMachine<M> machine) {
-        Optional<Object> state = machines.stateOf(machine.machine());
+        Optional<Object> state = machines.stateOf(machine);
         if (state.isEmpty()) {
             return;
         }
         M fresh = machines.create();
         appliedCommands.upTo(machine.position()).forEach(entry -> entry.replayOn(fresh));
-        Object expected = machines.stateOf(fresh).orElseThrow();
+        Object expected = machines.stateOf(fresh, machine.position()).orElseThrow();
         if (!Objects.deepEquals(expected, state.get())) {
             throw onDifferentStates(
                     machine.position(),

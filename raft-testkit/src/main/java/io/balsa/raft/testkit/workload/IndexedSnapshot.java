@@ -7,11 +7,15 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Prefixes a state machine's snapshot with the index of its last command, so that a restore can recover it. */
 public final class IndexedSnapshot {
+
+    /** Where a snapshot was captured, and by which build. */
+    record Origin(Position position, Instance.Build build) {}
 
     private IndexedSnapshot() {}
 
@@ -20,17 +24,28 @@ public final class IndexedSnapshot {
         return machine.snapshot().map(captured -> new Writer(captured, List.of(lastIndex)));
     }
 
-    /** Captures a snapshot that begins with this position. Without log time, the index alone identifies it. */
-    static Optional<SnapshotWriter> snapshot(StateMachine machine, Position position) {
-        return Deadlines.usesTime(machine)
-                ? machine.snapshot()
-                        .map(captured -> new Writer(captured, List.of(position.index(), position.advances())))
-                : snapshot(machine, position.index());
+    /** Captures a snapshot that begins with its {@link Origin}. It omits the parts that are constant in this run. */
+    static Optional<SnapshotWriter> snapshot(Instance<?> instance, Position position) {
+        List<Long> prefix = new ArrayList<>(List.of(position.index()));
+        if (instance.build() != Instance.Build.ONLY) {
+            prefix.addAll(List.of(
+                    (long) position.level(), position.advance(), instance.build() == Instance.Build.OLD ? 0L : 1L));
+        } else if (Deadlines.usesTime(instance.machine())) {
+            prefix.add(position.advance());
+        }
+        return instance.machine().snapshot().map(captured -> new Writer(captured, prefix));
     }
 
-    /** Reads the position of a snapshot of this state machine. */
-    static Position readPosition(StateMachine machine, InputStream in) throws IOException {
-        return new Position(readIndex(in), Deadlines.usesTime(machine) ? new DataInputStream(in).readLong() : 0);
+    /** Reads the origin of a snapshot that this state machine is about to restore. */
+    static Origin readOrigin(Instance<?> instance, InputStream in) throws IOException {
+        DataInputStream data = new DataInputStream(in);
+        long index = data.readLong();
+        if (instance.build() == Instance.Build.ONLY) {
+            long advance = Deadlines.usesTime(instance.machine()) ? data.readLong() : 0;
+            return new Origin(new Position(index, /* level= */ 1, advance), Instance.Build.ONLY);
+        }
+        Position position = new Position(index, (int) data.readLong(), data.readLong());
+        return new Origin(position, data.readLong() == 0 ? Instance.Build.OLD : Instance.Build.NEW);
     }
 
     /** Reads the index. The rest of the stream belongs to the state machine. */

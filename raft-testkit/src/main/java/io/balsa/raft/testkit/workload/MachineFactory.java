@@ -8,18 +8,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Creates the state machines of a run, checks that each is a new object, and extracts their states. */
 final class MachineFactory<M extends StateMachine> {
 
     private final Application<M> application;
     private final Resources resources;
-    private final List<WeakReference<M>> created = new ArrayList<>();
-    private final ComparedTables tables = new ComparedTables();
+    private final List<WeakReference<StateMachine>> created = new ArrayList<>();
+    private final ComparedTables tables;
 
     MachineFactory(Application<M> application, Resources resources) {
         this.resources = resources;
         this.application = application;
+        tables = new ComparedTables(application);
     }
 
     /**
@@ -28,9 +30,24 @@ final class MachineFactory<M extends StateMachine> {
      * @throws UserFault if the supplier fails or returns a state machine that it has returned before
      */
     M create() {
-        M machine;
+        return construct(application.machines());
+    }
+
+    /** Creates a state machine of this version of the application. */
+    Instance<M> instanceOf(int build) {
+        Optional<Upgrade> upgrade = application.upgrade();
+        if (upgrade.isPresent() && build == Upgrade.OLD_BUILD) {
+            return new Instance<>(construct(upgrade.get().oldMachines()), Optional.empty(), Instance.Build.OLD);
+        }
+        M machine = create();
+        return new Instance<>(
+                machine, Optional.of(machine), upgrade.isPresent() ? Instance.Build.NEW : Instance.Build.ONLY);
+    }
+
+    private <S extends StateMachine> S construct(Supplier<S> supplier) {
+        S machine;
         try {
-            machine = TableProbe.construct(application.machines(), tables);
+            machine = NoLevel.call(() -> TableProbe.construct(supplier, tables));
         } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
             throw UserFault.of(Kind.SUPPLIER, "the supplier of state machines threw " + e)
                     .withCause(e);
@@ -64,8 +81,13 @@ final class MachineFactory<M extends StateMachine> {
     }
 
     /** A state machine's tables and the state that the test chose. Empty if there is neither. */
-    Optional<Object> stateOf(M machine) {
-        return tables.addTo(chosenStateOf(machine), machine);
+    Optional<Object> stateOf(M machine, Position position) {
+        return position.read(() -> tables.addTo(chosenStateOf(machine), machine));
+    }
+
+    /** The state of a server's state machine. Also empty for the old build. */
+    Optional<Object> stateOf(CheckedMachine<M> checked) {
+        return checked.tested().flatMap(machine -> stateOf(machine, checked.position()));
     }
 
     private Optional<Object> chosenStateOf(M machine) {

@@ -1,27 +1,39 @@
 package io.balsa.raft.testkit.workload;
 
+import io.balsa.raft.ApplicationLevel;
 import java.util.Comparator;
+import java.util.function.Supplier;
 
 /**
- * How far a state machine has come. It does not learn the index of a time entry, so its calls of {@code advance(now)} are
- * counted instead.
+ * How far a state machine has come.
  *
  * @param index the index of its last command
- * @param advances the number of those calls since that command
+ * @param level its application level, as {@code levelChanged} and its own snapshots have reported it
+ * @param advance the number of its last call of {@code advance(now)} after that command and at that level; 0 if there is none
  */
-record Position(long index, long advances) implements Comparable<Position> {
+record Position(long index, int level, long advance) implements Comparable<Position> {
 
-    static final Position START = new Position(0, 0);
+    static final Position START = new Position(0, 1, 0);
 
-    private static final Comparator<Position> ORDER =
-            Comparator.comparingLong(Position::index).thenComparingLong(Position::advances);
+    private static final Comparator<Position> ORDER = Comparator.comparingLong(Position::index)
+            .thenComparingInt(Position::level)
+            .thenComparingLong(Position::advance);
 
-    static Position ofCommand(long index) {
-        return new Position(index, 0);
+    Position afterCommand(long commandIndex) {
+        return new Position(commandIndex, level, 0);
     }
 
-    Position afterAdvance() {
-        return new Position(index, advances + 1);
+    Position afterAdvance(long number) {
+        return new Position(index, level, number);
+    }
+
+    Position afterLevelChange(int to) {
+        return new Position(index, to, 0);
+    }
+
+    /** Reads a state machine that is at this position, with the level that a node would provide. */
+    <T> T read(Supplier<T> code) {
+        return ApplicationLevel.callAt(level, code);
     }
 
     @Override
@@ -31,6 +43,7 @@ record Position(long index, long advances) implements Comparable<Position> {
 
     @Override
     public String toString() {
-        return "index " + index + (advances == 0 ? "" : " and " + advances + " later calls of advance");
+        return "index " + index + (advance == 0 ? "" : " and a later call of advance")
+                + (level == 1 ? "" : " at application level " + level);
     }
 }

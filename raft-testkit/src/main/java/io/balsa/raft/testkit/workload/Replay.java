@@ -53,6 +53,32 @@ final class Replay<M extends StateMachine> {
         return Optional.empty();
     }
 
+    /**
+     * Finds the first entry to which the old and the new build reply differently. Each build runs twice, so that a state machine that is
+     * not deterministic is not mistaken for a changed one.
+     */
+    Optional<Difference> firstDifferenceOfBuilds(List<AppliedCommands.Entry> entries) {
+        List<StateMachine> replicas = Stream.of(
+                        Upgrade.OLD_BUILD, Upgrade.OLD_BUILD, Upgrade.NEW_BUILD, Upgrade.NEW_BUILD)
+                .map(build -> machines.instanceOf(build).machine())
+                .toList();
+        for (AppliedCommands.Entry entry : entries) {
+            List<Reply> replies = replicas.stream().map(entry::replayOn).toList();
+            Reply ofOld = replies.get(0);
+            Reply ofNew = replies.get(2);
+            if (!ofOld.equals(replies.get(1)) || !ofNew.equals(replies.get(3))) {
+                break;
+            }
+            if (!ofOld.equals(ofNew)) {
+                return Optional.of(new Difference(
+                        Optional.of(entry),
+                        /* onlyStatesDiffer= */ false,
+                        "the old build " + ofOld + ", but the new build " + ofNew));
+            }
+        }
+        return Optional.empty();
+    }
+
     private Optional<Difference> compareResults(AppliedCommands.Entry entry, List<M> replicas) {
         Optional<Difference> found = Optional.empty();
         for (M machine : replicas) { // every replica applies the command, even after a difference was found
@@ -69,9 +95,10 @@ final class Replay<M extends StateMachine> {
     }
 
     private Optional<Difference> compareStates(Optional<AppliedCommands.Entry> entry, List<M> replicas) {
-        Optional<Object> first = machines.stateOf(replicas.get(0));
+        Position position = entry.map(AppliedCommands.Entry::position).orElse(Position.START);
+        Optional<Object> first = machines.stateOf(replicas.get(0), position);
         for (M machine : replicas) {
-            Optional<Object> other = machines.stateOf(machine);
+            Optional<Object> other = machines.stateOf(machine, position);
             if (first.isPresent() && !Objects.deepEquals(first.get(), other.orElseThrow())) {
                 return Optional.of(new Difference(
                         entry,

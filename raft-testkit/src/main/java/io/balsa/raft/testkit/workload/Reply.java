@@ -48,8 +48,21 @@ final class Reply {
 
     /** Advances the time of a {@link TimedStateMachine}, and captures any exception. */
     static Reply ofAdvance(StateMachine machine, long now) {
+        return ofCall(machine, () -> {
+            if (Deadlines.usesTime(machine)) { // only one build of an upgrade may be timed
+                ((TimedStateMachine) machine).advance(now);
+            }
+        });
+    }
+
+    /** Reports a new application level, and captures any exception. */
+    static Reply ofLevelChange(StateMachine machine, int from, int to) {
+        return ofCall(machine, () -> machine.levelChanged(from, to));
+    }
+
+    private static Reply ofCall(StateMachine machine, Runnable call) {
         try {
-            ((TimedStateMachine) machine).advance(now);
+            call.run();
             Transactions.commit(machine);
             return returning(new byte[0]);
         } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {

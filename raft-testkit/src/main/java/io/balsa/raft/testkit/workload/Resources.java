@@ -27,7 +27,7 @@ final class Resources {
         Optional<UserFault> first = Optional.empty();
         while (!open.isEmpty()) {
             try {
-                open.pop().close();
+                NoLevel.run(open.pop()::close);
             } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
                 first = first.or(() -> Optional.of(UserFault.of(SimulationFailure.Kind.EXCEPTION, "close() threw " + e)
                         .withCause(e)));

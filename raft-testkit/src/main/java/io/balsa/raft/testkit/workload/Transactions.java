@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.workload;
 
+import io.balsa.raft.ApplicationLevel;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.StateMachine;
@@ -19,11 +20,14 @@ final class Transactions {
      */
     static void open(StateMachine machine) {
         if (machine instanceof DurableStateMachine database) {
-            database.open((key, value) -> {
+            NoLevel.run(() -> database.open((key, value) -> {
                 throw new IllegalStateException("the database is not new: give each state machine its own files");
+            }));
+            var unused = ApplicationLevel.callAt(1, () -> {
+                database.clear();
+                commitRestore(database);
+                return database;
             });
-            database.clear();
-            commitRestore(database);
         }
     }
 

@@ -8,6 +8,11 @@ public interface Workload {
     /** Creates the state machine for a new incarnation of a server. */
     StateMachine machine(int server);
 
+    /** Creates the state machine of this version of the application. By default, all versions have the same one. */
+    default StateMachine machine(int server, int build) {
+        return machine(server);
+    }
+
     /** Performs one client operation. */
     void operate(ClientOperation call);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.ApplicationLevel;
 import io.balsa.raft.Command;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.FileCapture;
@@ -108,6 +109,7 @@ final class DatabaseConformanceTest {
 
             @Override
             public Object state(TextDatabase machine) {
+                assertThat(ApplicationLevel.current()).isOne();
                 return machine.text;
             }
         };
@@ -127,12 +129,14 @@ final class DatabaseConformanceTest {
         private boolean hasApplied;
 
         TextDatabase(Path file, Bug bug) {
+            assertThatThrownBy(ApplicationLevel::current).isInstanceOf(IllegalStateException.class);
             this.file = file;
             this.bug = bug;
         }
 
         @Override
         public void open(RecordSink stored) {
+            assertThatThrownBy(ApplicationLevel::current).isInstanceOf(IllegalStateException.class);
             if (openDatabases.putIfAbsent(file, this) != null && bug != Bug.TAKES_NO_LOCK) {
                 throw new IllegalStateException("in use");
             }
@@ -155,6 +159,7 @@ final class DatabaseConformanceTest {
 
         @Override
         public byte[] apply(Command command) {
+            assertThat(ApplicationLevel.current()).isOne();
             text = (bug == Bug.READS_COMMITTED_DATA ? committed : text) + new String(command.data(), UTF_8);
             hasApplied = true;
             saveIf(Bug.COMMITS_EACH_COMMAND);
@@ -163,6 +168,7 @@ final class DatabaseConformanceTest {
 
         @Override
         public long nextDeadline() {
+            assertThat(ApplicationLevel.current()).isOne();
             boolean forgotten = bug == Bug.FORGETS_DEADLINES && !hasApplied;
             return text.isEmpty() || text.endsWith(".") || forgotten ? NO_DEADLINE : text.length();
         }
@@ -190,6 +196,7 @@ final class DatabaseConformanceTest {
 
         @Override
         public void clear() {
+            assertThat(ApplicationLevel.current()).isOne();
             text = bug == Bug.CLEARS_NOTHING ? text : "";
             saveIf(Bug.CLEARS_DATA_FIRST);
         }

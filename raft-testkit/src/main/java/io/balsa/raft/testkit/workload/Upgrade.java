@@ -1,0 +1,50 @@
+package io.balsa.raft.testkit.workload;
+
+import io.balsa.raft.StateMachine;
+import java.util.function.Supplier;
+
+/**
+ * The deployment of a user's application over its previous build.
+ *
+ * @param oldMachines creates an empty state machine of the old build
+ * @param oldLevel the application level at which the cluster starts
+ * @param newLevel the level that is activated in the end; equal to the old one if the new build adds none
+ */
+public record Upgrade(Supplier<? extends StateMachine> oldMachines, int oldLevel, int newLevel) {
+
+    /** The version of the old build, as {@link Workload#machine(int, int)} gets it. */
+    public static final int OLD_BUILD = 0;
+
+    /** The version of the new build. */
+    public static final int NEW_BUILD = 1;
+
+    /** Whether a node may still run the old build at this position. */
+    boolean allowsOldBuildAt(Position position) {
+        return position.level() <= oldLevel;
+    }
+
+    private int nextLevel() {
+        return Math.max(newLevel, oldLevel + 1);
+    }
+
+    /** The remedy for builds that treat a command or a deadline differently. */
+    String behaviourRemedy() {
+        return "Both builds must behave alike until level " + nextLevel() + " is active. For a new command, call"
+                + " ApplicationLevel.require(" + nextLevel() + ") in the validator or in check(...); the old build's"
+                + " validator must refuse it. For a changed rule, branch on ApplicationLevel.current()";
+    }
+
+    /** The remedy for an old build that cannot use the new build's snapshots. */
+    String formatRemedy() {
+        return "While ApplicationLevel.current() is below " + nextLevel()
+                + ", write snapshots in the old format, and leave new fields and tables empty";
+    }
+
+    /** The likely remedies for a restored state machine that differs at this position. */
+    String restoreRemedy(Position position) {
+        return position.level() == 1
+                ? formatRemedy()
+                : "A restore does not repeat levelChanged, so read ApplicationLevel.current() instead of keeping the"
+                        + " level in a field. " + formatRemedy();
+    }
+}
