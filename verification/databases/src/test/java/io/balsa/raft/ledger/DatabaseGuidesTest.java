@@ -81,6 +81,11 @@ class DatabaseGuidesTest {
                 }
             });
         }
+
+        @Override
+        public boolean wantsFullTrial() {
+            return true;
+        }
     }
 
     @ParameterizedTest

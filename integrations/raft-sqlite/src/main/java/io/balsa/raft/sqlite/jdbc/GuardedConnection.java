@@ -6,6 +6,7 @@ import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
@@ -393,9 +394,32 @@ public final class GuardedConnection extends JDBC4Connection {
 
         private final Cursor cursor = new Cursor(this, rs);
         private final GeneratedKey key = new GeneratedKey(GuardedConnection.this);
+        private @Nullable ClosingError closedBy;
 
         Prepared(String text) throws SQLException {
             super(GuardedConnection.this, text);
+        }
+
+        /** Wraps each method of the driver that needs an open statement. */
+        private <T> T use(Call<T> call) throws SQLException {
+            boolean wasOpen = !pointer.isClosed();
+            try {
+                return call.run();
+            } catch (SQLException e) {
+                if (closedBy != null) {
+                    closedBy.explain(e, guard);
+                } else if (wasOpen && pointer.isClosed() && guard != null) {
+                    closedBy = new ClosingError(e, guard);
+                }
+                throw e;
+            }
+        }
+
+        private void change(Action action) throws SQLException {
+            use(() -> {
+                action.run();
+                return sql;
+            });
         }
 
         private void admitOnce() throws SQLException {
@@ -421,14 +445,14 @@ public final class GuardedConnection extends JDBC4Connection {
 
         @Override
         public @Nullable ResultSet getResultSet() throws SQLException {
-            return watchRows(super.getResultSet(), this, sql);
+            return watchRows(use(super::getResultSet), this, sql);
         }
 
         @Override
         public boolean execute() throws SQLException {
             return watch(() -> {
                 admitOnce();
-                return super.execute();
+                return use(super::execute);
             });
         }
 
@@ -436,7 +460,7 @@ public final class GuardedConnection extends JDBC4Connection {
         public ResultSet executeQuery() throws SQLException {
             return watch(() -> {
                 admitOnce();
-                return super.executeQuery();
+                return use(super::executeQuery);
             });
         }
 
@@ -444,7 +468,7 @@ public final class GuardedConnection extends JDBC4Connection {
         public long executeLargeUpdate() throws SQLException {
             return watch(() -> {
                 admitOnce();
-                return super.executeLargeUpdate();
+                return use(super::executeLargeUpdate);
             });
         }
 
@@ -454,19 +478,56 @@ public final class GuardedConnection extends JDBC4Connection {
                 cursor.open(sql);
                 Guard observer = guard;
                 if (observer == null || batch == null) {
-                    return super.executeLargeBatch();
+                    return use(super::executeLargeBatch);
                 }
                 observer.startBatch(sql, batch);
                 try {
-                    return super.executeLargeBatch();
+                    return use(super::executeLargeBatch);
                 } finally {
                     observer.endBatch();
                 }
             });
         }
 
+        // Every setter of a parameter calls this.
+        @Override
+        protected void batch(int position, @Nullable Object value) throws SQLException {
+            change(() -> super.batch(position, value));
+        }
+
+        @Override
+        public void clearParameters() throws SQLException {
+            change(super::clearParameters);
+        }
+
+        @Override
+        public void addBatch() throws SQLException {
+            change(super::addBatch);
+        }
+
+        @Override
+        public int getParameterCount() throws SQLException {
+            return use(super::getParameterCount);
+        }
+
+        @Override
+        public String getParameterClassName(int position) throws SQLException {
+            return use(() -> super.getParameterClassName(position));
+        }
+
+        @Override
+        public ResultSetMetaData getMetaData() throws SQLException {
+            return use(super::getMetaData);
+        }
+
+        @Override
+        public boolean getMoreResults(int current) throws SQLException {
+            return use(() -> super.getMoreResults(current));
+        }
+
         @Override
         public void close() throws SQLException {
+            closedBy = null;
             key.closeRows();
             cursor.forget();
             super.close();
