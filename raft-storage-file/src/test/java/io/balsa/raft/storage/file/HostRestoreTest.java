@@ -157,8 +157,8 @@ class HostRestoreTest {
                     StoredState state = storage.open(replica, snapshot.membership());
                     assertThat(state.snapshot()).hasValue(snapshot);
                     assertThat(state.last().index()).isEqualTo(snapshot.index() + 1);
-                    assertThat(state.last().term())
-                            .isGreaterThan(snapshot.last().term());
+                    // One more if a power cut came between the term and the entry.
+                    assertThat(state.last().term() - snapshot.last().term()).isBetween(1_000_000L, 1_000_001L);
                     assertThat(Membership.decode(state.memberships().get(0).data())
                                     .members()
                                     .values())

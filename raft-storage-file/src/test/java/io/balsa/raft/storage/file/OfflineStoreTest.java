@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @DisplayName("An OfflineStore")
@@ -171,6 +172,55 @@ class OfflineStoreTest {
                         List.of(SOLE_VOTER.member(IDENTITY.node()).orElseThrow().withStore(IDENTITY.storeId()))));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "4, 1000004",
+        "1000005, 2000005",
+        "1999999000, 2000000000",
+        "2000000000, 2000000001",
+        "2147483647, 2147483648",
+        "4294967295, 4294967296",
+        "4294967300, 4294967301"
+    })
+    @DisplayName("skips a million terms in each restore of a node or group, but none near the limit of a stamp")
+    void raisesTheTermOfARestore(long term, long expected) {
+        LogPosition last = new LogPosition(70, term);
+        for (OfflineStore store : List.of(OfflineStore.on(new FaultyDisk()), OfflineStore.on(new FaultyDisk(), 7))) {
+            store.seed(
+                    IDENTITY,
+                    announced(last, 100),
+                    new ByteArrayInputStream(contents(last, 100).array()));
+
+            assertThat(store.forceMembership(SOLE_VOTER).entry()).isEqualTo(new LogPosition(71, expected));
+        }
+    }
+
+    @Test
+    @DisplayName("skips no terms on a seeded store that has since got an entry")
+    void skipsNoTermsForAJoiner() {
+        FaultyDisk disk = new FaultyDisk();
+        OfflineStore.on(disk).seed(IDENTITY, EXPORTED, exported());
+        try (FileStorage storage = FileStorage.on(disk)) {
+            open(storage);
+            storage.append(run(71, 4, "next"));
+        }
+
+        assertThat(OfflineStore.on(disk).forceMembership(SOLE_VOTER).entry()).isEqualTo(new LogPosition(72, 5));
+    }
+
+    @Test
+    @DisplayName("skips no terms on a store that has voted, even if its log is empty")
+    void skipsNoTermsForAVoter() {
+        FaultyDisk disk = new FaultyDisk();
+        OfflineStore.on(disk).seed(IDENTITY, EXPORTED, exported());
+        try (FileStorage storage = FileStorage.on(disk)) {
+            open(storage);
+            storage.writeHardState(voted(5, 2));
+        }
+
+        assertThat(OfflineStore.on(disk).forceMembership(SOLE_VOTER).entry()).isEqualTo(new LogPosition(71, 6));
+    }
+
     @Test
     @DisplayName("reports the previous membership from the log, or else from the snapshot")
     void reportsThePreviousMembership() {
@@ -180,7 +230,7 @@ class OfflineStoreTest {
 
         FileStorage storage = FileStorage.on(disk);
         open(storage);
-        storage.append(membership(72, 9));
+        storage.append(membership(72, 1_000_009));
         storage.close();
 
         ForcedMembership forced = OfflineStore.on(disk).forceMembership(SOLE_VOTER);
@@ -188,7 +238,7 @@ class OfflineStoreTest {
         assertThat(forced.before()).isEqualTo(INITIAL_MEMBERSHIP);
         assertThat(forced.entry())
                 .as("the forced entry, in a term above the log's last term")
-                .isEqualTo(new LogPosition(73, 10));
+                .isEqualTo(new LogPosition(73, 1_000_010));
     }
 
     @Test
