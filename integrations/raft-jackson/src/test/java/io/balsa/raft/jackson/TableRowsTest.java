@@ -61,6 +61,7 @@ class TableRowsTest {
     }
 
     @Test
+    @SuppressWarnings("NullOptional") // it returns as an empty one
     void anotherOrderOrClassIsNoLoss() throws IOException {
         var machine = new Rows<>(JacksonCodec.canonical(Varied.class));
         Varied value = new Varied(

@@ -228,12 +228,14 @@ public final class Restorer {
                             group.valueFormat(),
                             group.levels().application())
                     .enter();
+            ApplyScope.beginRestore();
             try {
                 StateSnapshots.restore(stateMachine, content, source);
                 if (unverified) {
                     in.verifyRest();
                 }
             } finally {
+                ApplyScope.endRestore();
                 outer.enter();
             }
             library.restore(sections, source.info().last()); // last, so that a rejected snapshot changes nothing

@@ -3,8 +3,8 @@ package io.balsa.raft.runtime.state;
 import io.balsa.raft.async.ThreadLevels;
 
 /**
- * Reports to the library's codecs whether the current thread is applying an entry, and at which library level. Applications
- * call codecs from their own {@code apply}, so the level cannot be passed as an argument.
+ * Reports to the library's codecs whether the current thread is applying an entry, and at which library level, or restoring a snapshot.
+ * Applications call codecs from their own {@code apply} and {@code restore}, so this cannot be passed as an argument.
  */
 public final class ApplyScope {
 
@@ -20,6 +20,8 @@ public final class ApplyScope {
     // The values are primitive arrays, so that a pooled thread keeps no class of this library loaded.
     private static final ThreadLocal<int[]> LEVEL = ThreadLocal.withInitial(() -> new int[] {OUTSIDE, 0, 0});
     private static final ThreadLocal<long[]> TIME_INDEX = ThreadLocal.withInitial(() -> new long[1]);
+    private static final ThreadLocal<int[]> OPEN_RESTORES = ThreadLocal.withInitial(() -> new int[1]);
+    private static final ThreadLocal<long[]> IGNORED_FIELDS = ThreadLocal.withInitial(() -> new long[1]);
 
     private ApplyScope() {}
 
@@ -99,5 +101,29 @@ public final class ApplyScope {
 
     public static void leave() {
         enter(OUTSIDE);
+    }
+
+    /** This thread is about to restore a snapshot. Calls may nest, and {@link #endRestore} must follow each. */
+    public static void beginRestore() {
+        OPEN_RESTORES.get()[0]++;
+    }
+
+    public static void endRestore() {
+        OPEN_RESTORES.get()[0]--;
+    }
+
+    /** Whether this thread is restoring a snapshot. A command that calls {@code restore} itself is still a command. */
+    public static boolean isRestoring() {
+        return OPEN_RESTORES.get()[0] > 0 && libraryLevel() == OUTSIDE;
+    }
+
+    /** A codec has ignored a field that it would refuse outside a restore (ADR 180). */
+    public static void countIgnoredField() {
+        IGNORED_FIELDS.get()[0]++;
+    }
+
+    /** How often this thread has called {@link #countIgnoredField}. */
+    public static long ignoredFields() {
+        return IGNORED_FIELDS.get()[0];
     }
 }

@@ -5,12 +5,15 @@ import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.Command;
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.TracedStorage;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
+import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.runtime.state.ResultHashes;
@@ -21,6 +24,7 @@ import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.StorageException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,12 +51,16 @@ class RestorerTest {
     }
 
     private Restorer restorer() {
+        return restorerOf(stateMachine);
+    }
+
+    private Restorer restorerOf(StateMachine machine) {
         Quarantine quarantine = new Quarantine(1);
         return new Restorer(
                 storage,
-                stateMachine,
+                machine,
                 new ReplicatedState(
-                        stateMachine,
+                        machine,
                         new ResultHashes(0, quarantine, checkpoint -> {}),
                         SupportedLevels.DEFAULT,
                         SessionLimits.STANDARD),
@@ -106,6 +114,28 @@ class RestorerTest {
     void read() {
         assertThat(restorer().restore(10, snapshot -> {}, () -> {})).contains(first);
         assertThat(stateMachine.applied).containsExactly("state of 10");
+    }
+
+    @Test
+    @DisplayName("is known to codecs as a restore only while it is read")
+    void readInARestoreScope() {
+        List<Boolean> restoring = new ArrayList<>();
+        Restorer restorer = restorerOf(new StateMachine() {
+            @Override
+            public byte[] apply(Command command) {
+                return command.data();
+            }
+
+            @Override
+            public void restore(InputStream in) {
+                restoring.add(ApplyScope.isRestoring());
+            }
+        });
+
+        assertThat(restorer.restore(10, snapshot -> {}, () -> {})).contains(first);
+
+        assertThat(restoring).containsExactly(true);
+        assertThat(ApplyScope.isRestoring()).isFalse();
     }
 
     @Test
