@@ -368,7 +368,8 @@ public interface RaftNode extends AutoCloseable {
     /**
      * Stops the node: rejects new requests, finishes queued writes, fails pending requests, stops its threads and
      * closes transport and storage. Idempotent. Takes at most about {@link RaftConfig#closeTimeout}; a thread still
-     * blocked then is interrupted. Before that, a leader waits for its {@linkplain #onLeadership listeners}.
+     * blocked then is interrupted. Before that, a leader waits for its {@linkplain #onLeadership listeners}, and
+     * for up to two heartbeat intervals to record the log time if a {@link TimedStateMachine} has a deadline.
      * If {@link #start} is still running after the timeout, that call closes the node when it ends.
      * Must not be called by the node's own threads.
      */

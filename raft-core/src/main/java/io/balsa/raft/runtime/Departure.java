@@ -3,16 +3,23 @@ package io.balsa.raft.runtime;
 import io.balsa.raft.runtime.consensus.QuorumWatch;
 import io.balsa.raft.runtime.feature.forwarding.ForwardedIntake;
 import io.balsa.raft.runtime.feature.forwarding.Forwarder;
+import io.balsa.raft.runtime.feature.time.Timekeeper;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The parts of a replica that a close with {@code transferOnClose} waits for, so that it fails no forwarded command (ADR 156). A
- * host and one of its groups may close at the same time, and then both call these methods.
+ * The parts of a replica that a close waits for, so that it loses no log time (ADR 183) and, with {@code transferOnClose},
+ * fails no forwarded command (ADR 156). A host and one of its groups may close at the same time, and then both call
+ * these methods.
  *
  * @param wake requests a full cycle of the consensus agent
  */
-record Departure(ForwardedIntake intake, Optional<Forwarder> forwarder, Optional<QuorumWatch> quorum, Runnable wake) {
+record Departure(
+        ForwardedIntake intake,
+        Optional<Forwarder> forwarder,
+        Optional<QuorumWatch> quorum,
+        Optional<Timekeeper> timekeeper,
+        Runnable wake) {
 
     /** Stops forwarding. Call it before the transfer, after which this node would forward commands that it cannot wait for. */
     CompletableFuture<Void> finishOwnCommands() {
@@ -29,6 +36,14 @@ record Departure(ForwardedIntake intake, Optional<Forwarder> forwarder, Optional
         return forwarder.isPresent() || intake.isUsed()
                 ? woken(intake.finish())
                 : CompletableFuture.completedFuture(null);
+    }
+
+    /** Records the log time. Call it last, if this node still leads. A group without a deadline is not woken. */
+    CompletableFuture<Void> finishLogTime() {
+        return timekeeper
+                .filter(Timekeeper::hasDeadline)
+                .map(part -> woken(part.finish()))
+                .orElse(CompletableFuture.completedFuture(null));
     }
 
     private CompletableFuture<Void> woken(CompletableFuture<Void> future) {

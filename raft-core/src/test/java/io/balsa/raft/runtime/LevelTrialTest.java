@@ -148,6 +148,20 @@ class LevelTrialTest {
     }
 
     @Test
+    void aLeaderThatClosesDuringTheTrialRecordsNoTime() {
+        assertThat(cluster.propose(leader, "1")).isCompleted();
+        cluster.advance(Duration.ofMillis(3500));
+        var unused = activate();
+        long lastIndex = cluster.node(leader).status().lastIndex();
+
+        CompletableFuture<Void> finished = cluster.server(leader).node.finishLogTime();
+        cluster.settle();
+
+        assertThat(finished).isCompleted();
+        assertThat(cluster.node(leader).status().lastIndex()).isEqualTo(lastIndex);
+    }
+
+    @Test
     void aShortUnpausedTrialStillHoldsCommands() {
         databases.get(leader).trial = (UnpausedTrial) () -> triedSums.add(databases.get(leader).sum);
         CompletableFuture<Levels> activation = activate();

@@ -194,6 +194,7 @@ final class LogTimeTest {
         apply("2000");
 
         for (int term = 0; term < 4; term++) {
+            server.node.halt(Optional.empty()); // a close would record the time
             server.close();
             alarms = new Alarms();
             server = new SteppedNode(1, storage, SupportedLevels.DEFAULT, alarms).start();
@@ -203,6 +204,19 @@ final class LogTimeTest {
         }
 
         assertThat(alarms.pending).isEmpty();
+    }
+
+    @Test
+    void aSoleVoterKeepsTheTimeAcrossARestart() {
+        start(SupportedLevels.DEFAULT);
+        long start = apply("60000");
+        pass(1900);
+
+        server.close();
+        alarms = new Alarms();
+        server = new SteppedNode(1, storage, SupportedLevels.DEFAULT, alarms).start();
+
+        assertThat(apply("")).isEqualTo(start + 1900);
     }
 
     @Test

@@ -6,6 +6,11 @@ public interface AgentScheduler {
     /** Starts an agent. If it throws, it stops and {@code onFailure} is called. */
     Handle start(Agent agent, FailureHandler onFailure);
 
+    /** Whether the agents are sure to go on while a caller blocks. Simulated agents share the caller's thread. */
+    default boolean runsInBackground() {
+        return false;
+    }
+
     /** A running agent. Thread-safe. */
     interface Handle {
 

@@ -26,6 +26,11 @@ public record ThreadScheduler(String prefix, IdleStrategy idleStrategy) implemen
         return runner;
     }
 
+    @Override
+    public boolean runsInBackground() {
+        return true;
+    }
+
     private static final class Runner implements Runnable, Handle {
 
         private final Agent agent;

@@ -30,8 +30,8 @@ public sealed interface AdminRequest {
         }
 
         /** Whether the change removes or demotes this voter. */
-        boolean endsVoteOf(NodeId voter, Membership inEffect) {
-            return change.apply(inEffect).steps().stream()
+        static boolean endsVoteOf(NodeId voter, MembershipChange change) {
+            return change.steps().stream()
                     .anyMatch(step -> step.equals(new MembershipChange.Remove(voter))
                             || step.equals(new MembershipChange.Demote(voter)));
         }

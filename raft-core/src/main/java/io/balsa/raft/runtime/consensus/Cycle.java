@@ -17,14 +17,16 @@ public final class Cycle {
     private final ReadyDispatcher dispatcher;
     private final Requests requests;
     private final InputObserver[] observers;
+    private final ProposalHook[] hooks;
     private long nowNanos;
     private int dispatched;
 
-    public Cycle(RaftCore core, ReadyDispatcher dispatcher, Requests requests, List<InputObserver> observers) {
+    public Cycle(RaftCore core, ReadyDispatcher dispatcher, Requests requests, Features features) {
         this.core = core;
         this.dispatcher = dispatcher;
         this.requests = requests;
-        this.observers = observers.toArray(InputObserver[]::new);
+        observers = features.observers().toArray(InputObserver[]::new);
+        hooks = features.proposalHooks().toArray(ProposalHook[]::new);
     }
 
     /** The time at which the cycle began. */
@@ -34,10 +36,21 @@ public final class Cycle {
 
     /** Gives an input to the core. Call {@link #dispatch} afterwards if the input's effects must not wait for the next cycle. */
     public void step(Input input) {
+        if (requestsHandover(input)) {
+            for (ProposalHook hook : hooks) {
+                hook.beforeHandover(this);
+            }
+        }
         for (InputObserver observer : observers) {
             observer.beforeStep(input);
         }
         dispatcher.step(input);
+    }
+
+    private boolean requestsHandover(Input input) {
+        return input instanceof Input.TransferRequested
+                || (input instanceof Input.ChangeRequested request
+                        && AdminRequest.Change.endsVoteOf(core.self(), request.change()));
     }
 
     /** Proposes one of the library's own entries. Returns false if the core refused the entry, for example on a full disk. */

@@ -1,13 +1,16 @@
 package io.balsa.raft.runtime.consensus;
 
 /**
- * Lets a feature act just before commands are appended. This is the only plug-in interface that routine cycles call, so
- * a hook must be cheap.
+ * Lets a feature act just before commands are appended, or before a hand-over stops them. This is the only plug-in
+ * interface that routine cycles call, so a hook must be cheap.
  */
 public interface ProposalHook {
 
     /** Called before the core steps a batch of proposals. */
     void beforeProposals(Cycle cycle);
+
+    /** Called before the core steps a request for a transfer, or for this node's removal or demotion. The core may refuse it. */
+    default void beforeHandover(Cycle cycle) {}
 
     /**
      * The earlier of the given time and the time at which this feature must append its next entry. Even a steady leader

@@ -25,7 +25,10 @@ public final class QuorumWatch implements MessageFilter, InputObserver {
         this.core = core;
     }
 
-    /** Returns a future that completes when no quorum is left. Called once, by any thread, which must then request a full cycle. */
+    /**
+     * Returns a future that completes when no quorum is left. It replaces any earlier one. Called by any thread, which must then request
+     * a full cycle.
+     */
     public CompletableFuture<Void> whenLost() {
         CompletableFuture<Void> future = new CompletableFuture<>();
         lost = future;

@@ -195,7 +195,8 @@ public final class Upkeep {
             takenAdminRequests = batch.subList(i + 1, batch.size());
             if (!pacer.isSteady()
                     && batch.get(i) instanceof AdminRequest.Change change
-                    && change.endsVoteOf(core.self(), core.membership())) {
+                    && AdminRequest.Change.endsVoteOf(
+                            core.self(), change.change().apply(core.membership()))) {
                 postpone(change);
             } else {
                 step(batch.get(i));

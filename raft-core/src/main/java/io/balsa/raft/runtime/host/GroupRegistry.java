@@ -48,7 +48,7 @@ final class GroupRegistry extends AbstractAgent {
     /**
      * A replica that is being stopped, and the request that waits for that.
      *
-     * @param listeners present while it waits for its leadership listeners; after that, it waits for its agents
+     * @param listeners present while it waits for its leadership listeners and its last time entry; after that, it waits for its agents
      */
     private record Stopping(
             HostedGroup group, Optional<Future<Void>> listeners, long deadlineNanos, Optional<Request> then) {}
@@ -350,7 +350,8 @@ final class GroupRegistry extends AbstractAgent {
 
     /** Leader-only work stops before a successor is elected, and before its data is reopened or deleted. */
     private void stopListeners(HostedGroup group, Request next) {
-        CompletableFuture<Void> listeners = group.node.stopListeners();
+        CompletableFuture<Void> listeners =
+                CompletableFuture.allOf(group.node.stopListeners(), group.node.finishLogTime());
         if (listeners.isDone()) {
             stop(group, Optional.of(next));
             return;

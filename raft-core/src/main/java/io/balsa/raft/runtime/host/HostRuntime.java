@@ -159,6 +159,7 @@ public final class HostRuntime implements RaftHost, CommandLimit, Durations.Sour
             if (!closed) {
                 closed = true;
                 drainOnClose();
+                recordTimeOnClose();
                 stop();
             }
         }
@@ -186,6 +187,15 @@ public final class HostRuntime implements RaftHost, CommandLimit, Durations.Sour
         await("transfer all leaderships", drain(), deadlineNanos);
         CompletableFuture<Void> peers = onAllGroups(NodeRuntime::finishPeersCommands);
         await("finish the forwarded commands", CompletableFuture.allOf(own, peers), deadlineNanos);
+    }
+
+    /** The groups that this host still leads share one short wait (ADR 183). */
+    private void recordTimeOnClose() {
+        CompletableFuture<Void> recorded = onAllGroups(NodeRuntime::finishLogTime);
+        if (shared.seams().scheduler().runsInBackground()) {
+            long nowNanos = shared.seams().clock().nanoTime();
+            await("record the log time", recorded, nowNanos + NodeRuntime.logTimeWaitNanos(parts.config()));
+        }
     }
 
     private CompletableFuture<Void> onAllGroups(Function<NodeRuntime, CompletableFuture<Void>> step) {

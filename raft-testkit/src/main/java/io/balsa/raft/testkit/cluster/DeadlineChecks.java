@@ -21,6 +21,9 @@ final class DeadlineChecks {
 
     private static final long MIN_TENURE_NANOS = 2_500 * MILLISECOND;
 
+    /** A new leader may have to commit an entry before it counts time. */
+    private static final long UNCOUNTED_MILLIS = 500;
+
     private final ClusterRun run;
     private final TimerClient client;
     private final Draws draws;
@@ -89,21 +92,44 @@ final class DeadlineChecks {
     private void requireDespiteElections(long delayMillis, BooleanSupplier passed) {
         int leaders = run.oracle().leaders();
         for (long round = 0; round < delayMillis / 1000 + 4; round++) {
-            awaitLeader();
-            if (run.advanceUntil(passed, draws.between(MIN_TENURE_NANOS, 4 * SECOND))) {
+            long term = awaitLeader().status().term();
+            long beforeMillis = appendedMillis(term);
+            long tenureNanos = draws.between(MIN_TENURE_NANOS, 4 * SECOND);
+            if (run.advanceUntil(passed, tenureNanos)) {
                 run.coverage()
                         .count(Counter.DEADLINES_ACROSS_ELECTIONS, run.oracle().leaders() > leaders ? 1 : 0);
                 return;
             }
-            transferLeadership(awaitLeader());
+            RaftNode leader = awaitLeader();
+            boolean stayed = leader.status().term() == term;
+            // An election that is not planned would leave only the idle entries.
+            if (stayed && appendedMillis(term) == 0) {
+                throw new Violation("T3", "the idle leader of term " + term + " records no time before the deadline");
+            }
+            if (transferLeadership(leader) && stayed && !passed.getAsBoolean()) {
+                requireRecorded(appendedMillis(term) - beforeMillis, tenureNanos / MILLISECOND);
+            }
         }
         throw new Violation("T3", "a deadline in " + delayMillis + " ms does not pass while leaders change");
     }
 
-    private void transferLeadership(RaftNode leader) {
+    private long appendedMillis(long term) {
+        return run.oracle().time().appendedMillis(term);
+    }
+
+    /** The leader's clock may be a tenth slower than true time. */
+    private static void requireRecorded(long recordedMillis, long ledMillis) {
+        if (recordedMillis < ledMillis * 9 / 10 - UNCOUNTED_MILLIS) {
+            throw new Violation(
+                    "T3", "a leader has recorded " + recordedMillis + " of " + ledMillis + " ms before its transfer");
+        }
+    }
+
+    /** Returns whether the transfer has succeeded. */
+    private boolean transferLeadership(RaftNode leader) {
         List<NodeId> voters = List.copyOf(leader.status().membership().voters());
         CompletableFuture<?> transfer = leader.transferLeadership(
                 voters.get(draws.nextInt(voters.size())).value());
-        run.advanceUntil(transfer::isDone, boundNanos);
+        return run.advanceUntil(transfer::isDone, boundNanos) && !transfer.isCompletedExceptionally();
     }
 }

@@ -97,6 +97,14 @@ public final class TimeRules {
         return activeFrom <= scanned;
     }
 
+    /** The sum of the time entries that the leader of this term has appended, whether or not they are committed. */
+    public long appendedMillis(long term) {
+        return intervals.entrySet().stream()
+                .filter(entry -> entry.getKey().term() == term)
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+    }
+
     /** Checks the time of a command that a state machine applies. */
     public void onCommand(long index, long time) {
         scan();

@@ -18,13 +18,17 @@ import io.balsa.raft.runtime.state.LogTime;
 import io.balsa.raft.runtime.state.TimeEntry;
 import io.balsa.raft.storage.EntryKind;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends a leader's time entries (ADR 108). An entry is appended before commands, at the state machine's deadline, and
- * at growing intervals while a deadline is pending. Each entry holds the time since the previous time entry of its
- * term, so a lost entry only makes log time late. Runs on the consensus thread.
+ * at growing intervals while a deadline is pending. With a pending deadline, an entry also precedes a planned end of the
+ * leadership (ADR 183). Each entry holds the time since the previous time entry of its term, so a lost entry only makes
+ * log time late. Runs on the consensus thread, unless noted.
  */
 public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
 
@@ -47,24 +51,32 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
     private final Clock clock;
     private final Pacer pacer;
     private final BooleanSupplier migrating;
+    private final long finishNanos;
     private volatile long term; // the last term in which this node counted time
     private long countedMillis; // the sum of the time entries of the counted term
     private long countedUntilNanos;
-    private boolean stamped; // whether the counted term has a time entry
-    private long busyNanos; // when the last commands were appended
+    private long stampedIndex; // the index of the last time entry of the counted term, or 0
+    private long busyNanos; // when the last commands were appended, or a hand-over was requested
     private long awaitedIndex; // the index of the last time entry that was appended for a deadline
     private long retryNanos;
     private boolean sawMigration;
     private long sawMigrationNanos;
     private boolean scheduled;
     private long dueNanos;
+    private volatile @Nullable CompletableFuture<Void> finished; // null until the node begins to close
+    private @Nullable LastEntry lastEntry; // null until a cycle has seen that
+
+    /** The entry whose commit a closing leader awaits. The index is 0 if there is none. */
+    private record LastEntry(long index, long giveUpNanos) {}
 
     /**
+     * @param finishNanos how long {@link #finish} waits for the commit
      * @param migrating whether a migration or its trial is running
      * @param wake requests a full cycle
      */
     public Timekeeper(
             RaftCore core,
+            long finishNanos,
             GroupLog log,
             LogTime time,
             Clock clock,
@@ -77,6 +89,7 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
         this.log = log;
         this.time = time;
         this.clock = clock;
+        this.finishNanos = finishNanos;
         time.whenSooner(deadlineTerm -> {
             if (deadlineTerm == term) {
                 wake.run();
@@ -112,7 +125,7 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
             retryNanos = countedUntilNanos;
             countedMillis = 0;
             awaitedIndex = 0;
-            stamped = false;
+            stampedIndex = 0;
             sawMigration = false;
             term = core.currentTerm();
         }
@@ -145,14 +158,58 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
         // would shorten the leases that these commands create.
         long nowNanos = clock.nanoTime();
         busyNanos = nowNanos;
-        if (!stamped || nowNanos - countedUntilNanos >= RESOLUTION_NANOS) {
+        if (stampedIndex == 0 || nowNanos - countedUntilNanos >= RESOLUTION_NANOS) {
             var unused = append(nowNanos, cycle); // if the core refuses the time entry, it also refuses the commands
+        }
+    }
+
+    /** As after a command, the idle intervals start anew, because a leader's removal can wait long for a new voter. */
+    @Override
+    public void beforeHandover(Cycle cycle) {
+        if (counts() && !isHeld() && hasDeadline()) {
+            beforeProposals(cycle);
+        }
+    }
+
+    /** Called by any thread. */
+    public boolean hasDeadline() {
+        return time.deadline().isPending();
+    }
+
+    /**
+     * Records the time, because the node is closing. The future completes when the entry is committed or is no longer worth waiting
+     * for. Called by any thread, which must then request a full cycle.
+     */
+    public synchronized CompletableFuture<Void> finish() {
+        CompletableFuture<Void> future = Objects.requireNonNullElseGet(finished, CompletableFuture::new);
+        finished = future;
+        return future;
+    }
+
+    private boolean isFinishing() {
+        CompletableFuture<Void> closing = finished;
+        return closing != null && !closing.isDone();
+    }
+
+    private void advanceFinish(Cycle cycle) {
+        LastEntry last = lastEntry;
+        if (last == null) {
+            beforeHandover(cycle);
+            cycle.dispatch();
+            last = new LastEntry(counts() ? stampedIndex : 0, cycle.nowNanos() + finishNanos);
+            lastEntry = last;
+        }
+        if (core.commitIndex() >= last.index || cycle.nowNanos() - last.giveUpNanos >= 0) {
+            finish().complete(null);
         }
     }
 
     /** Appends an entry if one is due, and schedules the next. */
     @Override
     public void poll(Cycle cycle) {
+        if (isFinishing()) {
+            advanceFinish(cycle);
+        }
         schedule();
         if (!scheduled) {
             return;
@@ -209,29 +266,34 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
         countedMillis += elapsedMillis;
         // The next entry counts the remaining fraction of a millisecond.
         countedUntilNanos += elapsedMillis * MILLI_NANOS;
-        stamped = true;
+        stampedIndex = core.lastIndex();
         return true;
     }
 
     @Override
     public boolean isSteady() {
-        return !awaitsFirstCommit();
+        return !awaitsFirstCommit() && !isFinishing();
     }
 
     @Override
     public boolean hasWork() {
-        return false;
+        return lastEntry == null && isFinishing();
     }
 
-    /** The only deadline is that of the next entry, which the agent asks for even while all duties are steady. */
     @Override
     public long earlierDeadline(long deadlineNanos) {
-        return deadlineNanos;
+        LastEntry last = lastEntry;
+        return last != null && isFinishing() && last.giveUpNanos - deadlineNanos < 0 ? last.giveUpNanos : deadlineNanos;
     }
 
     @Override
     public long earlierAppendDeadline(long deadlineNanos) {
         return scheduled && dueNanos - deadlineNanos < 0 ? dueNanos : deadlineNanos;
+    }
+
+    @Override
+    public void stop() {
+        finish().complete(null);
     }
 
     /** A time entry has no caller, is never forwarded or retried, and takes no share of the budget for commands. */
