@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.tutorial;
 
+import io.balsa.raft.ApplicationLevel;
 import io.balsa.raft.jackson.JacksonCodec;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.StateTable;
@@ -13,15 +14,9 @@ final class GradualStock extends TypedStateMachine<Stock.Change, Boolean, String
     private final State<TreeMap<String, Long>> map = state(new TreeMap<>(), JacksonCodec.of(new TypeReference<>() {}));
     private final StateTable<String, Long> counts =
             declareTable("counts", JacksonCodec.canonical(String.class), Codec.int64());
-    private final StateTable<String, Long> meta = declareTable("meta", Codec.utf8(), Codec.int64());
 
     GradualStock() {
         super(Stock.PROTOCOL);
-    }
-
-    @Override
-    public void levelChanged(int from, int to) {
-        meta.put("level", (long) to);
     }
 
     private void write(String item, long count) {
@@ -39,7 +34,7 @@ final class GradualStock extends TypedStateMachine<Stock.Change, Boolean, String
     }
 
     private boolean usesTable() {
-        return meta.get("level").orElse(1L) >= 2;
+        return ApplicationLevel.current() >= 2;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.tutorial;
 
+import io.balsa.raft.ApplicationLevel;
 import io.balsa.raft.jackson.JacksonCodec;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.StateTable;
@@ -13,7 +14,6 @@ final class MigratingStock extends TypedStateMachine<Stock.Change, Boolean, Stri
     private final State<TreeMap<String, Long>> map = state(new TreeMap<>(), JacksonCodec.of(new TypeReference<>() {}));
     private final StateTable<String, Long> counts =
             declareTable("counts", JacksonCodec.canonical(String.class), Codec.int64());
-    private final StateTable<String, Long> meta = declareTable("meta", Codec.utf8(), Codec.int64());
 
     MigratingStock() {
         super(Stock.PROTOCOL);
@@ -21,7 +21,6 @@ final class MigratingStock extends TypedStateMachine<Stock.Change, Boolean, Stri
 
     @Override
     public void levelChanged(int from, int to) {
-        meta.put("level", (long) to);
         while (usesTable() && !map.get().isEmpty()) {
             var row = map.get().pollFirstEntry();
             counts.put(row.getKey(), row.getValue());
@@ -29,7 +28,7 @@ final class MigratingStock extends TypedStateMachine<Stock.Change, Boolean, Stri
     }
 
     private boolean usesTable() {
-        return meta.get("level").orElse(1L) >= 2;
+        return ApplicationLevel.current() >= 2;
     }
 
     @Override

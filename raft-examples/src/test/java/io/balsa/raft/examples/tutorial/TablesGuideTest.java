@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.tutorial;
 
+import static io.balsa.raft.ApplicationLevel.callAt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -74,13 +75,16 @@ class TablesGuideTest {
     @Test
     void migrationCanBeRolledBackUntilItsLevel() throws IOException {
         MigratingStock stock = copy(new MapStock(), new MigratingStock());
-        stock.execute(new Stock.Change("apples", 5));
+        callAt(1, () -> stock.execute(new Stock.Change("apples", 5)));
         assertThat(copy(stock, new MapStock()).read("apples")).isEqualTo(5);
 
-        stock.levelChanged(1, 2);
-        stock.execute(new Stock.Change("apples", 1));
+        callAt(2, () -> {
+            stock.levelChanged(1, 2);
+            return stock.execute(new Stock.Change("apples", 1));
+        });
+        MigratingStock restarted = copy(stock, new MigratingStock());
 
-        assertThat(copy(stock, new MigratingStock()).read("apples")).isEqualTo(6);
+        assertThat(callAt(2, () -> restarted.read("apples"))).isEqualTo(6);
         assertThatThrownBy(() -> copy(stock, new MapStock())).hasMessageContaining("cannot decode the state");
     }
 
@@ -92,10 +96,10 @@ class TablesGuideTest {
         GradualStock stock = copy(expected, new GradualStock());
         Random random = new Random(1);
 
-        stock.levelChanged(1, 2);
         for (int step = 0; step < 40; step++) {
             var change = new Stock.Change(items.get(random.nextInt(items.size())), random.nextInt(-7, 8));
-            assertThat(stock.execute(change)).isEqualTo(expected.execute(change));
+            GradualStock running = stock;
+            assertThat(callAt(2, () -> running.execute(change))).isEqualTo(expected.execute(change));
             stock = copy(stock, new GradualStock());
             assertThat(items.stream().map(stock::read))
                     .containsExactlyElementsOf(
