@@ -6,11 +6,14 @@ import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.async.SharedThreads;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Sends typed commands and queries; created by {@link Protocol#client}. Thread-safe.
@@ -56,6 +59,54 @@ public final class TypedClient<C, R, Q, A> {
     }
 
     /**
+     * Waits until a query's answer meets a condition, and returns that answer. Each call begins with a linearizable read, so it sees
+     * every command acknowledged before the call, and does not wait if the condition already holds. A condition that holds only briefly
+     * can be missed.
+     *
+     * <p>The wait outlasts outages, and is cancelled and fails as {@link #follow(Object, Consumer) follow} is. Limit it with
+     * {@code orTimeout}. The condition and the future's callbacks run on the threads that all watches share, and must not block.
+     *
+     * @param condition must depend on the answer alone, because it is tested only when the answer changes
+     */
+    public CompletableFuture<A> await(Q query, Predicate<? super A> condition) {
+        Objects.requireNonNull(condition, "condition");
+        return WatchSubscription.until(
+                source(SharedThreads.WATCHES, SharedThreads::afterJittered),
+                watched(query),
+                answer -> Optional.of(answer).filter(condition));
+    }
+
+    /**
+     * Passes a query's current answer to a consumer, and then each change, one call at a time. As with {@link #watch(Object) watch},
+     * intermediate answers may be missed, so an answer that changes and changes back may cause no call. To act whenever a condition
+     * holds, call {@link #await} in a loop instead.
+     *
+     * <p>It retries through an outage of any length, and logs a warning after about 30 seconds of failures. A channel of your own must
+     * report an outage as a retryable {@link io.balsa.raft.RaftException}, an {@code IOException} or a {@code TimeoutException}.
+     *
+     * @param consumer runs on eight threads shared by the process, so it must not block
+     * @return a future that never succeeds. Cancelling it, or its {@code orTimeout}, withdraws the watch, although a call of the consumer
+     *     may be under way; a timed {@code get}, or cancelling a derived stage, does not. It fails at once if a retry cannot help: the
+     *     query, the codec or the consumer threw, the request was rejected, or the node or client has stopped or diverged
+     */
+    public CompletableFuture<Void> follow(Q query, Consumer<? super A> consumer) {
+        return follow(query, SharedThreads.WATCHES, consumer);
+    }
+
+    /**
+     * Like {@link #follow(Object, Consumer)}, for a consumer that may block.
+     *
+     * @param executor runs the consumer; see {@link #watch(Object, Executor, Function)}
+     */
+    public CompletableFuture<Void> follow(Q query, Executor executor, Consumer<? super A> consumer) {
+        Objects.requireNonNull(consumer, "consumer");
+        return WatchSubscription.until(source(executor, SharedThreads::afterJittered), watched(query), answer -> {
+            consumer.accept(answer);
+            return Optional.empty();
+        });
+    }
+
+    /**
      * Publishes a query's current answer, and then each change of its encoded form. An answer never comes from an older state than the
      * previous answer, and the last change always arrives. Nothing is buffered, so a subscriber may miss intermediate answers. Each
      * subscriber has its own watch, which waits in {@link ServiceChannel#awaitChange} while there is demand and renews itself every three
@@ -85,13 +136,21 @@ public final class TypedClient<C, R, Q, A> {
      * @param timer returns a stage that completes after the given delay
      */
     public Flow.Publisher<A> watch(Q query, Executor executor, Function<Duration, ? extends CompletionStage<?>> timer) {
-        WatchSubscription.Source<A> source = new WatchSubscription.Source<>(
+        return WatchSubscription.publisher(source(executor, timer), watched(query));
+    }
+
+    private WatchSubscription.Source<A> source(
+            Executor executor, Function<Duration, ? extends CompletionStage<?>> timer) {
+        return new WatchSubscription.Source<>(
                 channel,
                 protocol.queryResults()::decode,
                 Objects.requireNonNull(executor, "executor"),
                 Objects.requireNonNull(timer, "timer"));
+    }
+
+    private byte[] watched(Q query) {
         byte[] bytes = protocol.queries().encode(Objects.requireNonNull(query, "query"));
-        return WatchSubscription.publisher(source, bytes.clone()); // the bytes may be the caller's query itself
+        return bytes.clone(); // the bytes may be the caller's query itself
     }
 
     private byte[] encode(C command) {

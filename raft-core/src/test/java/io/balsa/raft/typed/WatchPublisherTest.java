@@ -21,9 +21,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("The publisher of a watch")
@@ -276,5 +278,68 @@ class WatchPublisherTest {
 
         assertThat(subscriber.subscription()).isNotNull();
         assertThat(errors).singleElement().isInstanceOf(RejectedExecutionException.class);
+    }
+
+    @Nested
+    @DisplayName("behind await and follow")
+    class UntilAResult {
+
+        private final List<String> seen = new ArrayList<>();
+        private final CompletableFuture<String> result = WatchSubscription.until(
+                new WatchSubscription.Source<>(
+                        channel, Codec.utf8()::decode, Runnable::run, WatchPublisherTest.this::after),
+                new byte[0],
+                answer -> {
+                    seen.add(answer);
+                    return Optional.of(answer).filter("last"::equals);
+                });
+
+        @Test
+        @DisplayName("leaves neither a call nor a timer behind its result")
+        void ends() {
+            answer("a", "last");
+
+            assertThat(result).isCompletedWithValue("last");
+            assertThat(calls).containsExactly("LINEARIZABLE", "a PT3S");
+            assertThat(alarms).isEmpty();
+        }
+
+        @Test
+        @DisplayName("outlasts an hour of failures and an hour of silence, and repeats no answer")
+        void outage() {
+            answer("a");
+
+            server = future -> future.completeExceptionally(noLeader);
+            call.completeExceptionally(noLeader);
+            advance(3_600);
+            server = future -> {};
+            advance(3_600);
+            answer("a", "last");
+
+            assertThat(seen).containsExactly("a", "last");
+            assertThat(calls).hasSizeLessThan(4 * 3_600);
+        }
+
+        @Test
+        @DisplayName("withdraws its call at a timeout")
+        void timedOut() {
+            answer("a");
+
+            result.completeExceptionally(new TimeoutException());
+
+            assertThat(call).isCancelled();
+        }
+
+        @Test
+        @DisplayName("stops retrying when cancelled")
+        void cancelledInAnOutage() {
+            call.completeExceptionally(noLeader);
+
+            result.cancel(false);
+            advance(3);
+
+            assertThat(calls).hasSize(1);
+            assertThat(alarms).isEmpty();
+        }
     }
 }

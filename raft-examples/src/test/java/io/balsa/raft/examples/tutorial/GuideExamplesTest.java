@@ -18,8 +18,8 @@ import io.balsa.raft.typed.Codec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Flow;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -114,29 +114,14 @@ class GuideExamplesTest {
             var stock = Stock.PROTOCOL.client(cluster.node(cluster.leader()));
             List<Long> counts = new CopyOnWriteArrayList<>();
 
-            stock.watch("apples").subscribe(new Flow.Subscriber<Long>() {
-                @Override
-                public void onSubscribe(Flow.Subscription subscription) {
-                    subscription.request(Long.MAX_VALUE); // cancel the subscription to stop
-                }
-
-                @Override
-                public void onNext(Long count) {
-                    counts.add(count);
-                }
-
-                @Override
-                public void onError(Throwable failure) {
-                    System.err.println("The watch has ended: " + failure);
-                }
-
-                @Override
-                public void onComplete() {}
-            });
+            CompletableFuture<Long> enough = stock.await("apples", count -> count >= 5);
+            CompletableFuture<Void> following = stock.follow("apples", counts::add);
             await().until(() -> !counts.isEmpty());
             stock.propose(new Stock.Change("apples", 5)).join();
 
             await().untilAsserted(() -> assertThat(counts).containsExactly(0L, 5L));
+            assertThat(enough.join()).isEqualTo(5);
+            assertThat(following.cancel(false)).isTrue();
         }
     }
 

@@ -10,6 +10,7 @@ import io.balsa.raft.SessionChannel;
 import io.balsa.raft.SessionRetry;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -46,15 +47,25 @@ final class ClusterClient {
     }
 
     CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query) {
-        return read(policy, query, 1);
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        CompletableFuture<byte[]> result = read(policy, query, 1, ended);
+        var unused = result.handle((answer, failure) -> ended.complete(null));
+        return result;
     }
 
-    private CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query, int attempt) {
-        return atLeader(node -> node.query(policy, query)).exceptionallyCompose(failure -> {
+    /** @param ended withdraws the attempt and stops the retries, which a cancellation of the derived stage would not */
+    private CompletableFuture<byte[]> read(
+            ReadPolicy policy, byte[] query, int attempt, CompletableFuture<Void> ended) {
+        if (ended.isDone()) {
+            return CompletableFuture.failedFuture(new CancellationException());
+        }
+        CompletableFuture<byte[]> request = atLeader(node -> node.query(policy, query));
+        var unused = ended.thenRun(() -> request.cancel(false));
+        return request.exceptionallyCompose(failure -> {
             Optional<CompletionStage<SessionChannel>> delay =
                     failure instanceof RaftException ? retry.after(channel, attempt, failure) : Optional.empty();
             return delay.isPresent()
-                    ? delay.get().thenCompose(same -> read(policy, query, attempt + 1))
+                    ? delay.get().thenCompose(same -> read(policy, query, attempt + 1, ended))
                     : CompletableFuture.failedFuture(failure);
         });
     }
