@@ -39,6 +39,7 @@ nav:
       - guides/json-codec.md
       - guides/log-time.md
       - guides/watches.md
+      - guides/work-queue.md
       - guides/simulation.md
       - guides/databases.md
       - guides/sqlite.md

@@ -1,0 +1,64 @@
+package io.balsa.raft.examples.queue;
+
+import io.balsa.raft.jackson.JacksonCodec;
+import io.balsa.raft.typed.Protocol;
+import java.util.List;
+import java.util.Optional;
+
+/** The commands, queries and answers that the servers and their clients share. */
+final class Jobs {
+
+    static final Protocol<Change, Reply, Table, Rows> PROTOCOL =
+            JacksonCodec.protocol(Change.class, Reply.class, Table.class, Rows.class);
+
+    sealed interface Change {}
+
+    /** Adds a job. The client chooses a unique id, because a counter would repeat its ids after a restore. */
+    record Submit(String id, String payload, int delayMillis) implements Change {}
+
+    /** Takes the oldest ready job. It becomes ready again unless it is completed within the lease. */
+    record Claim(int leaseMillis) implements Change {}
+
+    /** Moves a job to the outbox, unless it has been claimed again since this attempt. */
+    record Complete(String id, int attempt) implements Change {}
+
+    /** Removes jobs from the outbox. */
+    record Delivered(List<Slot> slots) implements Change {}
+
+    /** Drops a job that is not complete. It needs application level 2. */
+    record Cancel(String id) implements Change {}
+
+    /** The job that a command has submitted, claimed, completed or cancelled, if any. */
+    record Reply(Optional<Job> job) {}
+
+    /** A query names a table. */
+    enum Table {
+        JOBS,
+        READY,
+        OUTBOX
+    }
+
+    /** A table's size. Only the outbox also lists its first rows. */
+    record Rows(long count, List<Job> first) {}
+
+    /** @param time the log time at which the job is due, or was completed */
+    record Job(String id, String payload, int attempt, long time) {
+        Slot slot() {
+            return new Slot(time, id);
+        }
+
+        Job at(long newTime) {
+            return new Job(id, payload, attempt, newTime);
+        }
+    }
+
+    /** The key of the tables that are sorted by time. */
+    record Slot(long time, String id) implements Comparable<Slot> {
+        @Override
+        public int compareTo(Slot other) {
+            return time != other.time ? Long.compare(time, other.time) : id.compareTo(other.id);
+        }
+    }
+
+    private Jobs() {}
+}
