@@ -7,30 +7,37 @@ package io.balsa.raft.runtime.apply;
  */
 final class SizeTrial {
 
-    /** A transaction overruns if it takes this many targets. */
-    private static final int OVERRUN_TARGETS = 2;
-
-    /** The next two transactions would each take this many targets if their cost grew in proportion. */
+    /** A read may wait this many targets if the cost grows in proportion. */
     private static final int RISKED_TARGETS = 3;
 
-    private static final int MAX_GROWTH = 2;
+    /** The same if the node refuses the commands that wait for the window, so that a narrow window costs more than time. */
+    private static final int RISKED_TARGETS_WITH_REFUSALS = 8;
 
-    /** The disk may have caused the overrun, so the trial resumes after this many times its length. */
-    private static final int REST_FACTOR = 16;
+    /** A transaction overruns if it takes this share of the risked time. */
+    private static final double OVERRUN_SHARE = 2.0 / 3;
+
+    private static final int MAX_GROWTH = 4;
+
+    // The trial rests for a multiple of an overrun's length. The disk may have caused the first one, so the multiple
+    // starts small.
+    private static final int FIRST_REST_FACTOR = 2;
+    private static final int MAX_REST_FACTOR = 32;
 
     private final long targetNanos;
+    private final double riskedNanos;
     private final int firstCommands;
 
     private int commands;
     private int lastCommands;
     private long lastNanos;
-    private int passedCommands; // up to about this size, an overrun is due to the disk
     private boolean keepsFirstWindow = true;
     private long restNanos;
+    private int restFactor = FIRST_REST_FACTOR;
 
-    SizeTrial(long targetNanos, int firstCommands) {
+    SizeTrial(long targetNanos, int firstCommands, boolean refusesLate) {
         this.targetNanos = targetNanos;
         this.firstCommands = firstCommands;
+        riskedNanos = (double) targetNanos * (refusesLate ? RISKED_TARGETS_WITH_REFUSALS : RISKED_TARGETS);
         commands = firstCommands;
     }
 
@@ -40,18 +47,20 @@ final class SizeTrial {
      * @param windowNanos how long a whole window should take
      */
     void add(int size, long nanos, long idleNanos, double windowNanos) {
-        boolean afresh = idleNanos >= targetNanos;
-        keepsFirstWindow = (keepsFirstWindow || afresh) && nanos <= windowNanos;
-        restNanos = afresh ? 0 : Math.max(0, restNanos - nanos);
-        // Two transactions share the window, and a commit may wait for the writes of the previous transaction.
-        long longerNanos = Math.max(nanos, lastNanos);
-        if (nanos > OVERRUN_TARGETS * targetNanos) {
-            restNanos = Math.max(size, lastCommands) > passedCommands ? REST_FACTOR * nanos : restNanos;
-            passedCommands /= 2;
-        } else if (longerNanos <= OVERRUN_TARGETS * targetNanos) {
-            passedCommands = Math.max(passedCommands, lastCommands + lastCommands / 4);
+        if (idleNanos >= targetNanos) {
+            keepsFirstWindow = true;
+            restNanos = 0;
+            restFactor = FIRST_REST_FACTOR;
         }
-        double growth = Math.min(MAX_GROWTH, (double) RISKED_TARGETS * targetNanos / Math.max(1, longerNanos));
+        keepsFirstWindow &= nanos <= windowNanos;
+        restNanos = Math.max(0, restNanos - nanos);
+        if (restNanos == 0 && nanos > OVERRUN_SHARE * riskedNanos) {
+            restNanos = restFactor * nanos;
+            restFactor = Math.min(MAX_REST_FACTOR, 2 * restFactor);
+        }
+        // Two transactions share the window. A read waits for the longer one, and on average for half of the other.
+        double readNanos = Math.max(nanos, lastNanos) + Math.min(nanos, lastNanos) / 2.0;
+        double growth = Math.min(MAX_GROWTH, riskedNanos / Math.max(1, readNanos));
         int tried = restNanos > 0 ? 0 : (int) (growth * (size + lastCommands));
         commands = Math.max(tried, keepsFirstWindow ? firstCommands : 0);
         lastCommands = size;

@@ -3,6 +3,8 @@ package io.balsa.raft.runtime.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.runtime.agent.TurnLength;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntToLongFunction;
@@ -151,7 +153,7 @@ class ApplyPaceTest {
     @Test
     void aLongWaitBehindLongCommandsLeavesAFullTurnOfCommands() {
         TurnLength turns = new TurnLength();
-        pace = new ApplyPace(() -> nowNanos, 1000 * MILLI, /* batches= */ false, turns);
+        pace = new ApplyPace(() -> nowNanos, 1000 * MILLI, /* batches= */ false, /* refusesLate= */ false, turns);
 
         for (int i = 0; i < 20; i++) {
             turns.add(300 * MILLI, pace.targetNanos());
@@ -164,7 +166,8 @@ class ApplyPaceTest {
 
     @Test
     void aLongWaitBehindShortCommandsShortensTheTurns() {
-        pace = new ApplyPace(() -> nowNanos, 1000 * MILLI, /* batches= */ false, new TurnLength());
+        pace = new ApplyPace(
+                () -> nowNanos, 1000 * MILLI, /* batches= */ false, /* refusesLate= */ false, new TurnLength());
 
         for (int i = 0; i < 500; i++) {
             cycle(2000 * MILLI, (int) (pace.turnNanos() / MILLI), pace.turnNanos(), 0);
@@ -258,6 +261,44 @@ class ApplyPaceTest {
         assertThat(load.widestWindow()).isGreaterThan(4096);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {600, 800, 1000})
+    void aNodeThatRefusesLateCommandsFindsAHigherLevel(int levelMillis) {
+        pace = refusingPace();
+
+        Load load = load(10_000, size -> Math.min(levelMillis, 20 + size * 10) * MILLI);
+
+        assertThat(load.widestWindow()).isGreaterThan(4096);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 5})
+    void oneSlowCommitEndsTheTrialOnlyBriefly(int slowCommit) {
+        AtomicInteger commits = new AtomicInteger();
+        AtomicInteger beforeOpening = new AtomicInteger();
+
+        load(10_000, size -> {
+            beforeOpening.compareAndSet(0, size >= 500 ? commits.get() : 0);
+            return (Math.min(400, 20 + size * 10) + (commits.getAndIncrement() == slowCommit ? 600 : 0)) * MILLI;
+        });
+
+        assertThat(beforeOpening.get()).isBetween(1, 25);
+    }
+
+    @Test
+    void trialsOfGrowingCommitsAreShortAndBecomeRare() {
+        pace = refusingPace();
+        List<Integer> sizes = new ArrayList<>();
+
+        load(10_000, size -> {
+            sizes.add(size);
+            return size * 5 * MILLI;
+        });
+
+        assertThat(sizes).allMatch(size -> size * 5 < 3000);
+        assertThat(sizes.subList(100, 200)).filteredOn(size -> size * 5 > 1000).hasSizeLessThan(5);
+    }
+
     @Test
     void aPauseOfThePastDoesNotExcuseGrowingCommits() {
         longestQueue(size -> 20 * MILLI);
@@ -330,7 +371,12 @@ class ApplyPaceTest {
     }
 
     private ApplyPace pace(boolean batches) {
-        return new ApplyPace(() -> nowNanos, 1000 * MILLI, batches, /* sharedTurns= */ null);
+        return new ApplyPace(() -> nowNanos, 1000 * MILLI, batches, /* refusesLate= */ false, /* sharedTurns= */ null);
+    }
+
+    private ApplyPace refusingPace() {
+        return new ApplyPace(
+                () -> nowNanos, 1000 * MILLI, /* batches= */ false, /* refusesLate= */ true, /* sharedTurns= */ null);
     }
 
     private long window() {
