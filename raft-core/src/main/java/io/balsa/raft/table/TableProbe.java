@@ -15,7 +15,7 @@ public final class TableProbe {
     public interface Listener {
 
         /** The rows are a live view of the keys and encoded values, in the order of the keys. */
-        void declared(Object stateMachine, String name, Iterable<Map.Entry<Comparable<?>, byte[]>> rows);
+        void declared(String name, Iterable<Map.Entry<Comparable<?>, byte[]>> rows);
 
         /** Whether another build may have stored the rows. The view then encodes each value again, as a comparison of replicas does. */
         default boolean mixesBuilds() {

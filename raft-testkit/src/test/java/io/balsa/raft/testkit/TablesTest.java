@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.testkit.SimulationFailure.Kind;
 import io.balsa.raft.testkit.junit.RaftCluster;
@@ -78,6 +79,17 @@ class TablesTest {
     }
 
     @Test
+    void differentRowsAreFoundBehindAWrapper() {
+        AtomicLong instances = new AtomicLong();
+        Simulation<StateMachine> simulation = Simulation.<StateMachine>of(
+                        () -> new Rows(Codec.int64(), instances.incrementAndGet())::apply)
+                .commands(random -> Codec.int64().encode(random.nextLong(1, 200)))
+                .seeds(1, 1);
+
+        assertFails(simulation, Kind.STATE, "the tables {rows=");
+    }
+
+    @Test
     void restoreThatLosesRowsIsFound() {
         Supplier<Rows> forgetful = () -> new Rows(Codec.int64(), 1) {
             @Override
@@ -92,7 +104,7 @@ class TablesTest {
         assertFails(simulation(() -> new Rows(UNREADABLE, 1)), Kind.EXCEPTION, "cannot be decoded");
     }
 
-    private static void assertFails(Simulation<Rows> simulation, Kind kind, String text) {
+    private static void assertFails(Simulation<?> simulation, Kind kind, String text) {
         assertThat(simulation.run().failures()).isNotEmpty().allSatisfy(failure -> {
             assertThat(failure.toString()).contains(text);
             assertThat(failure.kind()).isEqualTo(kind);

@@ -221,7 +221,7 @@ public final class RaftCluster<S extends StateMachine>
         }
         Transport transport = network().transport();
         // Under a probe, a table refuses a row that cannot be restored, although the test may take no snapshot.
-        S stateMachine = TableProbe.construct(() -> stateMachines.apply(id), (machine, name, rows) -> {});
+        S stateMachine = TableProbe.construct(() -> stateMachines.apply(id), (name, rows) -> {});
         RaftNode.Builder builder = RaftNode.builder()
                 .cluster("test")
                 .id(id)

@@ -10,17 +10,31 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** The tables that the state machines of a run have declared, as a part of their compared states. */
 final class ComparedTables implements TableProbe.Listener {
 
-    private record Table(WeakReference<Object> machine, String name, Iterable<Map.Entry<Comparable<?>, byte[]>> rows) {}
+    private record Owner(
+            WeakReference<Object> machine, Map<String, Iterable<Map.Entry<Comparable<?>, byte[]>>> tables) {}
 
-    private final List<Table> tables = new ArrayList<>();
+    private final List<Owner> owners = new ArrayList<>();
+    private final Map<String, Iterable<Map.Entry<Comparable<?>, byte[]>>> declared = new TreeMap<>();
     private final boolean mixesBuilds;
 
     ComparedTables(Application<?> application) {
         mixesBuilds = application.upgrade().isPresent();
+    }
+
+    /** Creates a state machine, which owns all tables that are declared meanwhile, also those of the state machines that it wraps. */
+    <M> M construct(Supplier<M> supplier) {
+        declared.clear();
+        M machine = TableProbe.construct(supplier, this);
+        owners.removeIf(owner -> owner.machine.refersTo(null));
+        if (!declared.isEmpty()) {
+            owners.add(new Owner(new WeakReference<>(machine), new TreeMap<>(declared)));
+        }
+        return machine;
     }
 
     @Override
@@ -29,22 +43,25 @@ final class ComparedTables implements TableProbe.Listener {
     }
 
     @Override
-    public void declared(Object machine, String name, Iterable<Map.Entry<Comparable<?>, byte[]>> rows) {
-        tables.removeIf(table -> table.machine.refersTo(null));
-        tables.add(new Table(new WeakReference<>(machine), name, rows));
+    public void declared(String name, Iterable<Map.Entry<Comparable<?>, byte[]>> rows) {
+        declared.put(declared.containsKey(name) ? name + "#" + declared.size() : name, rows);
     }
 
     /** Combines the state that the test chose with a copy of this state machine's tables, if it declares any. */
     Optional<Object> addTo(Optional<Object> chosen, Object machine) {
         SortedMap<String, List<Row>> copies = new TreeMap<>();
-        for (Table table : tables) {
-            if (table.machine.refersTo(machine)) {
-                List<Row> rows = new ArrayList<>();
-                table.rows.forEach(row -> rows.add(new Row(row.getKey(), row.getValue())));
-                copies.put(table.name, rows);
+        for (Owner owner : owners) {
+            if (owner.machine.refersTo(machine)) {
+                owner.tables.forEach((name, rows) -> copies.put(name, copyOf(rows)));
             }
         }
         return copies.isEmpty() ? chosen : Optional.of(new State(chosen, copies));
+    }
+
+    private static List<Row> copyOf(Iterable<Map.Entry<Comparable<?>, byte[]>> rows) {
+        List<Row> copy = new ArrayList<>();
+        rows.forEach(row -> copy.add(new Row(row.getKey(), row.getValue())));
+        return copy;
     }
 
     private record State(Optional<Object> chosen, SortedMap<String, List<Row>> tables) {

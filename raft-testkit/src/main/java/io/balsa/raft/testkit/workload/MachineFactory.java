@@ -1,7 +1,6 @@
 package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.table.TableProbe;
 import io.balsa.raft.testkit.SimulationFailure.Kind;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -47,7 +46,7 @@ final class MachineFactory<M extends StateMachine> {
     private <S extends StateMachine> S construct(Supplier<S> supplier) {
         S machine;
         try {
-            machine = NoLevel.call(() -> TableProbe.construct(supplier, tables));
+            machine = NoLevel.call(() -> tables.construct(supplier));
         } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
             throw UserFault.of(Kind.SUPPLIER, "the supplier of state machines threw " + e)
                     .withCause(e);
