@@ -82,6 +82,18 @@ final class ValidationMemoryTest {
         }
     }
 
+    @Test
+    void twoUnrelatedShortagesDoNotRefuseARecurringCommandForGood() {
+        cluster.validators.put(leader, command -> {
+            throw new OutOfMemoryError("test");
+        });
+        cluster.assertRefused(cluster.node(leader).propose(new byte[] {1}), Reason.OVERLOADED);
+
+        cluster.advance(Duration.ofMinutes(6));
+
+        cluster.assertRefused(cluster.node(leader).propose(new byte[] {1}), Reason.OVERLOADED);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {100_000, LARGE_BYTES})
     void isRenewalDoesNotGetACommandThatValidationRefuses(int size) {

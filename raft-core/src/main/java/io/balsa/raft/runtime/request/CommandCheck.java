@@ -7,6 +7,7 @@ import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.async.ThreadLevels;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.runtime.agent.ByteBudget;
+import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Oversize;
 import io.balsa.raft.session.SessionRequest;
@@ -32,9 +33,10 @@ public final class CommandCheck {
     private final NodeParts parts;
     private final List<CommandValidator> validators;
     private final @Nullable TimedStateMachine timed;
-    private final HeapFailures heapFailures = new HeapFailures();
+    private final HeapFailures heapFailures;
 
-    public CommandCheck(NodeParts parts) {
+    public CommandCheck(NodeParts parts, Clock clock) {
+        heapFailures = new HeapFailures(clock);
         maxCommandBytes = parts.config().maxCommandBytes();
         oversizedBytes = Oversize.threshold(parts.config());
         this.parts = parts;
