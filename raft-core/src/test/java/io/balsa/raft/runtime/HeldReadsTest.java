@@ -170,6 +170,21 @@ final class HeldReadsTest {
     }
 
     @Test
+    void heldReadsLeaveSlotsToLocalReads() {
+        start(config.maxPendingReads(4));
+        beginElection(leader, successor);
+        List<CompletableFuture<Long>> held = List.of(read(third), read(third));
+
+        assertHasNoLeader(read(third));
+        assertHasNoLeader(read(third));
+        CompletableFuture<Integer> local = cluster.node(third).read(ReadPolicy.LOCAL, () -> 1);
+        cluster.settle();
+
+        assertThat(local).isCompletedWithValue(1);
+        assertThat(held).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
     void aNodeThatBeginsToCloseRefusesItsHeldReads() {
         start(config);
         beginElection(leader, successor);

@@ -48,6 +48,11 @@ public final class ReadSlots {
         return waiting.get();
     }
 
+    /** Whether more than half of the slots are taken. */
+    public boolean isCrowded() {
+        return waiting.get() > limit - limit / 2;
+    }
+
     /** A future that frees its slot before its callbacks run, so that a callback can retry the read. */
     public class Slot<T> extends RequestFuture<T> {
         private static final int WAITING = 0;
