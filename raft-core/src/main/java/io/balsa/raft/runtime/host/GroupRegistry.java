@@ -10,6 +10,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.async.SharedThreads;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.StoreMark;
@@ -27,6 +28,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -279,7 +281,7 @@ final class GroupRegistry extends AbstractAgent {
     CompletableFuture<RaftNode> restart(int id) {
         CompletableFuture<RaftNode> future = newFuture();
         Request reopen = new Request(id, () -> future.complete(reopen(id)), future);
-        submit(new Request(id, () -> stopThen(reopen), future));
+        submit(new Request(id, () -> stopThen(reopen, NodeRuntime::finishLogTime), future));
         return future;
     }
 
@@ -293,7 +295,9 @@ final class GroupRegistry extends AbstractAgent {
             finishDeletion(id);
             future.complete(null);
         };
-        Request stop = new Request(id, () -> stopThen(new Request(id, erase, future)), future);
+        // The other replicas may be gone already, so a last time entry is not worth a wait.
+        Request next = new Request(id, erase, future);
+        Request stop = new Request(id, () -> stopThen(next, node -> CompletableFuture.completedFuture(null)), future);
         submit(force ? stop : new Request(id, () -> whenRemoved(require(id), stop), future));
         return future;
     }
@@ -337,21 +341,21 @@ final class GroupRegistry extends AbstractAgent {
         storage.finishDeletion(id);
     }
 
-    private void stopThen(Request next) {
+    private void stopThen(Request next, Function<NodeRuntime, CompletableFuture<Void>> lastStep) {
         Stopping earlier = stopping.get(next.group);
         if (unopened.containsKey(next.group)) {
             run(next);
         } else if (earlier != null && earlier.then.isPresent()) {
             throw new GroupException(next.group, Reason.BUSY, "is being restarted or deleted");
         } else {
-            stopListeners(require(next.group), next);
+            HostedGroup group = require(next.group);
+            stopListeners(group, lastStep.apply(group.node), next);
         }
     }
 
     /** Leader-only work stops before a successor is elected, and before its data is reopened or deleted. */
-    private void stopListeners(HostedGroup group, Request next) {
-        CompletableFuture<Void> listeners =
-                CompletableFuture.allOf(group.node.stopListeners(), group.node.finishLogTime());
+    private void stopListeners(HostedGroup group, CompletableFuture<Void> lastStep, Request next) {
+        CompletableFuture<Void> listeners = CompletableFuture.allOf(group.node.stopListeners(), lastStep);
         if (listeners.isDone()) {
             stop(group, Optional.of(next));
             return;
