@@ -99,7 +99,14 @@ final class Migrations {
     private static void attempt(CheckedConnection connection, int level, SqliteMigration migration)
             throws SQLException {
         GuardedConnection db = connection.db();
-        connection.run(Work.ofLevel(Scope.MIGRATION, level, migration));
+        // One activation may pass several levels, and a migration finds the schema of its own.
+        ApplyScope.Saved outer =
+                new ApplyScope.Saved(ApplyScope.libraryLevel(), ApplyScope.valueFormat(), level).enter();
+        try {
+            connection.run(Work.ofLevel(Scope.MIGRATION, level, migration));
+        } finally {
+            outer.enter();
+        }
         if (db.isClosed()) {
             throw new SQLException("the migration to level " + level + " closed its connection");
         }

@@ -6,6 +6,7 @@ import static io.balsa.raft.sqlite.Script.update;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.ApplicationLevel;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.runtime.state.ApplyScope;
@@ -58,6 +59,22 @@ final class SqliteMigrationTest {
             assertThat(query(machine, "SELECT count(*) FROM orders")).isEqualTo("2");
         }
         assertThat(storedRecords()).containsOnlyKeys(1L, 2L);
+    }
+
+    @Test
+    void eachMigrationSeesItsOwnLevel() {
+        SqliteMigration appendLevel =
+                db -> update(db, "UPDATE customers SET name = name || " + ApplicationLevel.current());
+        try (SqliteStateMachine machine =
+                migrating(Map.of(2, appendLevel, 3, appendLevel)).strict(file())) {
+            int afterwards = ApplicationLevel.callAt(4, () -> {
+                machine.levelChanged(1, 4);
+                return ApplicationLevel.current();
+            });
+
+            assertThat(run(machine, "SELECT name FROM customers")).isEqualTo("ann23");
+            assertThat(afterwards).isEqualTo(4);
+        }
     }
 
     @Test
