@@ -50,7 +50,7 @@ public record SimulationFailure(
         SUPPLIER,
         /**
          * A function passed to {@link Simulation#commands}, {@link Simulation#queries} or {@link Simulation#state}
-         * threw or returned an invalid value.
+         * threw or returned an invalid value. This kind also covers a command that no level of {@link Simulation#upgradeFrom} lets in.
          */
         OPTION,
         /** The library violated an invariant. No state machine should cause this: please report it. */

@@ -89,6 +89,27 @@ class SimulationUpgradeTest {
     }
 
     @Test
+    void aCommandThatNoActivationLetsInIsFound() {
+        SimulationFailure tooHigh = firstFailure(tickets(() -> new Tickets.Second() {
+            @Override
+            protected void check(String command) {
+                ApplicationLevel.require(command.startsWith("cancel ") ? 3 : 1);
+            }
+        }));
+        SimulationFailure asking = firstFailure(tickets(() -> new Tickets.Second() {
+            @Override
+            protected void check(String command) {
+                if (command.startsWith("cancel ") && level() < 2) {
+                    throw new IllegalArgumentException("too early");
+                }
+            }
+        }));
+
+        assertThat(tooHigh.message()).contains("requires application level 3", "only level 2");
+        assertThat(asking.message()).contains("validator calls ApplicationLevel.current()");
+    }
+
+    @Test
     void aLevelThatSnapshotsForgetIsFound() {
         Supplier<Sum> forgetful = () -> new Sum() {
             private int level = 1;

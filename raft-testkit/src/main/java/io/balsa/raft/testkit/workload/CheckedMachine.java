@@ -55,6 +55,9 @@ final class CheckedMachine<M extends StateMachine>
         /** Called if a state machine threw while it restored a snapshot of the other build. */
         void onForeignSnapshotFailure(CheckedMachine<M> machine, Throwable failure);
 
+        /** Checks that the new build of an upgrade does not refuse this command for good because of a level. */
+        void beforeValidation(CommandValidator validator, ByteBuffer command);
+
         /** Called after a restore. The state must now be the same as it was after the snapshot's last command. */
         void onRestored(CheckedMachine<M> machine);
     }
@@ -165,9 +168,13 @@ final class CheckedMachine<M extends StateMachine>
 
     @Override
     public void validate(ByteBuffer command) {
-        if (machine instanceof CommandValidator validator) {
-            validator.validate(command);
+        if (!(machine instanceof CommandValidator validator)) {
+            return;
         }
+        if (instance.build() == Instance.Build.NEW) {
+            checker.beforeValidation(validator, command.duplicate());
+        }
+        validator.validate(command);
     }
 
     @Override

@@ -2,12 +2,14 @@ package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.Command;
+import io.balsa.raft.CommandValidator;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulationFailure.Kind;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.workload.CheckedMachine.Checker;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -180,6 +182,14 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         @Override
         public void onForeignSnapshotFailure(CheckedMachine<M> machine, Throwable failure) {
             fail(() -> diagnoser.onForeignSnapshotFailure(machine, failure));
+        }
+
+        @Override
+        public void beforeValidation(CommandValidator validator, ByteBuffer command) {
+            application
+                    .upgrade()
+                    .flatMap(upgrade -> upgrade.whyNeverAccepted(validator, command))
+                    .ifPresent(reason -> fail(() -> UserFault.of(Kind.OPTION, reason)));
         }
 
         @Override

@@ -1,6 +1,11 @@
 package io.balsa.raft.testkit.workload;
 
+import io.balsa.raft.ApplicationLevel;
+import io.balsa.raft.CommandValidator;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.async.ThreadLevels;
+import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -21,6 +26,33 @@ public record Upgrade(Supplier<? extends StateMachine> oldMachines, int oldLevel
     /** Whether a node may still run the old build at this position. */
     boolean allowsOldBuildAt(Position position) {
         return position.level() <= oldLevel;
+    }
+
+    /** Why the new build would refuse this command even after the activation, so that a run would pass without testing it. */
+    Optional<String> whyNeverAccepted(CommandValidator validator, ByteBuffer command) {
+        int outerRequired = ThreadLevels.takeRequired();
+        boolean accepted = NoLevel.call(() -> accepts(validator, command));
+        boolean asksForLevel = !accepted && ApplicationLevel.callAt(newLevel, () -> accepts(validator, command));
+        int required = ThreadLevels.takeRequired();
+        ThreadLevels.require(outerRequired);
+        if (asksForLevel) {
+            return Optional.of(
+                    "the new build's validator calls ApplicationLevel.current(), which throws there, so it always"
+                            + " refuses a command; call ApplicationLevel.require instead");
+        }
+        return accepted && required > newLevel
+                ? Optional.of("a command requires application level " + required
+                        + ", but .upgradeFrom(...) activates only level " + newLevel)
+                : Optional.empty();
+    }
+
+    private static boolean accepts(CommandValidator validator, ByteBuffer command) {
+        try {
+            validator.validate(command.duplicate());
+            return true;
+        } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
+            return false;
+        }
     }
 
     private int nextLevel() {
