@@ -2,19 +2,18 @@ package io.balsa.raft.runtime.apply;
 
 /**
  * Lets a database's transactions grow until one overruns (ADR 173). Small transactions make each command look dear if the disk is erratic,
- * or if commits level off because commands share pages. Only a larger transaction shows that. Threads use this class as they use
+ * or if commits level off because commands share pages. Only a larger transaction shows that. A node that has refused commands for long
+ * risks more in a <em>long trial</em>, whose limit stands until a transaction overruns that too. Threads use this class as they use
  * {@link ApplyCost}.
  */
 final class SizeTrial {
 
-    /** A read may wait this many targets if the cost grows in proportion. */
+    // A read may wait this many targets if the cost grows in proportion.
     private static final int RISKED_TARGETS = 3;
-
-    /** The same if the node refuses the commands that wait for the window, so that a narrow window costs more than time. */
-    private static final int RISKED_TARGETS_WITH_REFUSALS = 8;
+    private static final int LONG_RISKED_TARGETS = 8;
 
     /** A transaction overruns if it takes this share of the risked time. */
-    private static final double OVERRUN_SHARE = 2.0 / 3;
+    private static final double OVERRUN_SHARE = 0.85;
 
     private static final int MAX_GROWTH = 4;
 
@@ -23,8 +22,11 @@ final class SizeTrial {
     private static final int FIRST_REST_FACTOR = 2;
     private static final int MAX_REST_FACTOR = 32;
 
+    // A long trial follows an overload of this many targets. Each one that overruns multiplies the number.
+    private static final int FIRST_PATIENCE_TARGETS = 80;
+    private static final int PATIENCE_GROWTH = 64;
+
     private final long targetNanos;
-    private final double riskedNanos;
     private final int firstCommands;
 
     private int commands;
@@ -33,12 +35,16 @@ final class SizeTrial {
     private boolean keepsFirstWindow = true;
     private long restNanos;
     private int restFactor = FIRST_REST_FACTOR;
+    private long overloadNanos; // the time of the rests since the last idle time
+    private double patienceTargets;
+    private boolean isLong;
 
+    /** @param refusesLate whether the node refuses commands that wait for the window. A bulk load that only waits gets no long trial */
     SizeTrial(long targetNanos, int firstCommands, boolean refusesLate) {
         this.targetNanos = targetNanos;
         this.firstCommands = firstCommands;
-        riskedNanos = (double) targetNanos * (refusesLate ? RISKED_TARGETS_WITH_REFUSALS : RISKED_TARGETS);
         commands = firstCommands;
+        patienceTargets = refusesLate ? FIRST_PATIENCE_TARGETS : Double.POSITIVE_INFINITY;
     }
 
     /**
@@ -51,20 +57,36 @@ final class SizeTrial {
             keepsFirstWindow = true;
             restNanos = 0;
             restFactor = FIRST_REST_FACTOR;
+            overloadNanos = 0;
         }
         keepsFirstWindow &= nanos <= windowNanos;
         restNanos = Math.max(0, restNanos - nanos);
-        if (restNanos == 0 && nanos > OVERRUN_SHARE * riskedNanos) {
-            restNanos = restFactor * nanos;
-            restFactor = Math.min(MAX_REST_FACTOR, 2 * restFactor);
+        overloadNanos += restNanos > 0 ? nanos : 0;
+        if (restNanos == 0 && nanos > OVERRUN_SHARE * riskedNanos()) {
+            onOverrun(nanos);
         }
         // Two transactions share the window. A read waits for the longer one, and on average for half of the other.
         double readNanos = Math.max(nanos, lastNanos) + Math.min(nanos, lastNanos) / 2.0;
-        double growth = Math.min(MAX_GROWTH, riskedNanos / Math.max(1, readNanos));
+        double growth = Math.min(MAX_GROWTH, riskedNanos() / Math.max(1, readNanos));
         int tried = restNanos > 0 ? 0 : (int) (growth * (size + lastCommands));
         commands = Math.max(tried, keepsFirstWindow ? firstCommands : 0);
         lastCommands = size;
         lastNanos = nanos;
+    }
+
+    private void onOverrun(long nanos) {
+        if (!isLong && overloadNanos >= patienceTargets * targetNanos) {
+            isLong = true;
+            return;
+        }
+        patienceTargets *= isLong ? PATIENCE_GROWTH : 1;
+        isLong = false;
+        restNanos = restFactor * nanos;
+        restFactor = Math.min(MAX_REST_FACTOR, 2 * restFactor);
+    }
+
+    private double riskedNanos() {
+        return (double) targetNanos * (isLong ? LONG_RISKED_TARGETS : RISKED_TARGETS);
     }
 
     /** The window that the trial needs; 0 if it needs none. */

@@ -265,8 +265,10 @@ class ApplyPaceTest {
     @ValueSource(ints = {600, 800, 1000})
     void aNodeThatRefusesLateCommandsFindsAHigherLevel(int levelMillis) {
         pace = refusingPace();
+        IntToLongFunction commitNanos = size -> Math.min(levelMillis, 20 + size * 10) * MILLI;
+        load(10_000, commitNanos);
 
-        Load load = load(10_000, size -> Math.min(levelMillis, 20 + size * 10) * MILLI);
+        Load load = load(10_000, commitNanos);
 
         assertThat(load.widestWindow()).isGreaterThan(4096);
     }
@@ -285,18 +287,21 @@ class ApplyPaceTest {
         assertThat(beforeOpening.get()).isBetween(1, 25);
     }
 
-    @Test
-    void trialsOfGrowingCommitsAreShortAndBecomeRare() {
-        pace = refusingPace();
+    @ParameterizedTest
+    @CsvSource({"false, 0", "true, 1"})
+    void onlyANodeThatRefusesCommandsRisksALongTrialAndOnlyOnce(boolean refusesLate, int longTrials) {
+        pace = refusesLate ? refusingPace() : pace(false);
         List<Integer> sizes = new ArrayList<>();
 
-        load(10_000, size -> {
-            sizes.add(size);
-            return size * 5 * MILLI;
-        });
+        for (int i = 0; i < 5; i++) {
+            load(10_000, size -> {
+                sizes.add(size);
+                return size * 5 * MILLI;
+            });
+        }
 
-        assertThat(sizes).allMatch(size -> size * 5 < 3000);
-        assertThat(sizes.subList(100, 200)).filteredOn(size -> size * 5 > 1000).hasSizeLessThan(5);
+        assertThat(sizes).allMatch(size -> size * 5 < 2500);
+        assertThat(sizes).filteredOn(size -> size * 5 > 1700).hasSize(longTrials);
     }
 
     @Test

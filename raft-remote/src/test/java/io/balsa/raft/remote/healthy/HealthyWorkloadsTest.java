@@ -33,14 +33,15 @@ class HealthyWorkloadsTest {
     }
 
     /**
-     * A long batch that a stream reads, the removal of a leader with remote clients, transactions that span a monitor's periods, and
-     * batches that shrink slowly on a crowded host.
+     * A long batch that a stream reads, the removal of a leader with remote clients, transactions that span a monitor's periods,
+     * batches that shrink slowly on a crowded host, and a trial of large transactions under overload.
      */
     @Test
     @Tag("long")
     void seedsThatOnceFailedPass() {
         assertThat(violations(LongStream.of(
-                        740001828, 740001214, 800001405, 900000336, 910000202, 920000264, 920000868, 920000944)))
+                        740001828, 740001214, 800001405, 900000336, 910000202, 920000264, 920000868, 920000944,
+                        940000194)))
                 .isEmpty();
     }
 
