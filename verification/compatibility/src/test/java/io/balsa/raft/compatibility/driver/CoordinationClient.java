@@ -79,8 +79,10 @@ public final class CoordinationClient {
                 .untilAsserted(() -> assertThat(watched)
                         .extracting(key -> key.key() + "=" + key.value())
                         .containsExactlyInAnyOrderElementsOf(pairs));
+        List<KeyValue> listed = coordinator.list("").join();
+        // The other client may just have written the same value again, under a new revision.
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(watched).isEqualTo(listed));
         assertThat(watch).isNotDone();
-        assertThat(coordinator.list("").join()).isEqualTo(watched);
     }
 
     private void expectLock() {
