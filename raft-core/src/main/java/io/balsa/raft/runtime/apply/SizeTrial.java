@@ -65,9 +65,8 @@ final class SizeTrial {
         if (restNanos == 0 && nanos > OVERRUN_SHARE * riskedNanos()) {
             onOverrun(nanos);
         }
-        // Two transactions share the window. A read waits for the longer one, and on average for half of the other.
-        double readNanos = Math.max(nanos, lastNanos) + Math.min(nanos, lastNanos) / 2.0;
-        double growth = Math.min(MAX_GROWTH, riskedNanos() / Math.max(1, readNanos));
+        // Two transactions share the window, and a read may wait for both.
+        double growth = Math.min(MAX_GROWTH, riskedNanos() / Math.max(1, nanos + lastNanos));
         int tried = restNanos > 0 ? 0 : (int) (growth * (size + lastCommands));
         commands = Math.max(tried, keepsFirstWindow ? firstCommands : 0);
         lastCommands = size;
