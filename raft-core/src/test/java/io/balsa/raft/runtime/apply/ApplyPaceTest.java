@@ -296,7 +296,7 @@ class ApplyPaceTest {
         for (int i = 0; i < 5; i++) {
             load(10_000, size -> {
                 sizes.add(size);
-                return size * 5 * MILLI;
+                return size * 5L * MILLI;
             });
         }
 
