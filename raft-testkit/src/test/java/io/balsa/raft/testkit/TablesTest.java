@@ -81,8 +81,11 @@ class TablesTest {
     @Test
     void differentRowsAreFoundBehindAWrapper() {
         AtomicLong instances = new AtomicLong();
-        Simulation<StateMachine> simulation = Simulation.<StateMachine>of(
-                        () -> new Rows(Codec.int64(), instances.incrementAndGet())::apply)
+        Supplier<StateMachine> wrappers = () -> {
+            Rows wrapped = new Rows(Codec.int64(), instances.incrementAndGet());
+            return command -> wrapped.apply(command).clone();
+        };
+        Simulation<StateMachine> simulation = Simulation.of(wrappers)
                 .commands(random -> Codec.int64().encode(random.nextLong(1, 200)))
                 .seeds(1, 1);
 
