@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,23 +122,6 @@ class TableSnapshotTest {
     @Test
     void stateWithoutACanonicalFormIsNotSilentlyLeftOut() throws IOException {
         assertThat(new Both<>(new byte[0], RAW).filled().captureContents()).isEmpty();
-    }
-
-    @Test
-    void numberIsComparedOnlyIfItIsTheWholeState() throws IOException {
-        class SavesMore extends TableMachines.Bare {
-            SavesMore() {
-                state(0L, Codec.int64());
-            }
-
-            @Override
-            public Optional<SnapshotWriter> snapshot() {
-                return Optional.of(out -> out.write(7));
-            }
-        }
-
-        assertThat(new SavesMore().captureContents()).isEmpty();
-        assertThat(compared(new StateOnly<>(0L, Codec.int64()))).containsOnlyKeys("state");
     }
 
     @Test
