@@ -27,7 +27,7 @@ class ReadmeCommandsTest {
     private static final String JAR = "java -jar raft-examples/target/kvstore.jar ";
     private static final String BALSA = "balsa ";
     private static final Pattern METHOD = Pattern.compile(" -X ([A-Z]+) ");
-    private static final Pattern ADDRESS = Pattern.compile("http://127\\.0\\.0\\.1:800\\d(/[^ ']*)");
+    private static final Pattern ADDRESS = Pattern.compile("https?://127\\.0\\.0\\.1:800\\d(/[^ ']*)");
 
     /** The required options that stand in for the ellipsis at the end of a command. */
     private static final Map<String, String> REST = Map.of(
