@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The golden files are a released format: add files, and never change one. */
 class TableSnapshotTest {
+
+    private static final Codec<String> CANONICAL_TEXT = new Codec<>() {
+        @Override
+        public byte[] encode(String value) {
+            return Codec.utf8().encode(value);
+        }
+
+        @Override
+        public String decode(byte[] bytes) {
+            return Codec.utf8().decode(bytes);
+        }
+
+        @Override
+        public Optional<byte[]> canonicalForm(String value) {
+            return Optional.of(encode(value));
+        }
+    };
 
     private static byte[] golden(String name) throws IOException {
         return Files.readAllBytes(Path.of("src", "test", "resources", "tables", "v1-" + name + ".bin"));
@@ -74,9 +92,9 @@ class TableSnapshotTest {
 
     @Test
     void emptyTablesChangeNeitherSnapshotsNorComparisons() throws IOException {
-        StateMachine before = new StateOnly<>("note", Codec.utf8());
+        StateMachine before = new StateOnly<>("note", CANONICAL_TEXT);
 
-        StateMachine after = restored(new Both<>("", Codec.utf8()), saved(before));
+        StateMachine after = restored(new Both<>("", CANONICAL_TEXT), saved(before));
 
         assertThat(saved(after)).isEqualTo(saved(before));
         assertThat(compared(after)).isEqualTo(compared(before));
@@ -122,6 +140,23 @@ class TableSnapshotTest {
     @Test
     void stateWithoutACanonicalFormIsNotSilentlyLeftOut() throws IOException {
         assertThat(new Both<>(new byte[0], RAW).filled().captureContents()).isEmpty();
+    }
+
+    @Test
+    void numberIsNotTakenForTheWholeStateOfAClassWithItsOwnSnapshots() throws IOException {
+        class SavesMore extends TableMachines.Bare {
+            SavesMore() {
+                state(0L, Codec.int64());
+            }
+
+            @Override
+            public Optional<SnapshotWriter> snapshot() {
+                return Optional.of(out -> out.write(7));
+            }
+        }
+
+        assertThat(new SavesMore().captureContents()).isEmpty();
+        assertThat(compared(new Both<>(0L, Codec.int64()))).containsOnlyKeys("state");
     }
 
     @Test
