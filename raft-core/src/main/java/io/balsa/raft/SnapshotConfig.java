@@ -77,7 +77,8 @@ public final class SnapshotConfig {
 
     /**
      * How many entries compaction keeps behind a snapshot, so that a slightly lagging follower needs no snapshot.
-     * Default 10,000; the default grows to a fifth of a full snapshot's size, if the group has other members and its commands are fast.
+     * Default 10,000, within 64 MiB or a fifth of the snapshot's size, whichever is more. The default grows to a fifth of a full
+     * snapshot's size if the group has other members, its commands are fast and the disk has the space.
      */
     public long trailingEntries() {
         return trailingEntries;

@@ -37,6 +37,9 @@ sealed interface Placement {
     /** Reacts to a full disk. */
     void onDiskFull(Runnable compact);
 
+    /** Reacts to the refusal of a command that does not fit on the disk, which the storage has not seen. */
+    void onCommandLacksSpace(Runnable compact);
+
     /** Whether another group has used the replica's state machine too. */
     boolean sharesStateMachine();
 
@@ -82,6 +85,11 @@ sealed interface Placement {
 
         @Override
         public void onDiskFull(Runnable compact) {
+            compact.run();
+        }
+
+        @Override
+        public void onCommandLacksSpace(Runnable compact) {
             compact.run();
         }
 
@@ -137,6 +145,11 @@ sealed interface Placement {
         /** The host chooses the groups to compact. */
         @Override
         public void onDiskFull(Runnable compact) {}
+
+        @Override
+        public void onCommandLacksSpace(Runnable compact) {
+            host.onSpaceNeeded();
+        }
 
         @Override
         public boolean sharesStateMachine() {

@@ -75,6 +75,13 @@ public interface HostStorage extends AutoCloseable {
     List<Integer> groupsToCompact();
 
     /**
+     * Reports that a command was refused because it exceeds the {@linkplain Storage#usableBytes free space}. For a while,
+     * {@link #groupsToCompact} should then answer as on a full disk. Called by any thread; it must be quick, and must not throw. The
+     * default does nothing.
+     */
+    default void onSpaceNeeded() {}
+
+    /**
      * Verifies the next portion of stored data, concurrently with other methods.
      *
      * @return the nanoseconds until the next call; {@link Long#MAX_VALUE} for never

@@ -141,7 +141,7 @@ public interface Storage extends AutoCloseable {
 
     /**
      * The free bytes of the volume that holds the log. A leader refuses a command above 4 MiB that exceeds them, because no reserve covers
-     * such a write. Called by any thread while the storage is open; it must be quick, and must not throw.
+     * such a write. The default snapshot settings keep the log short enough for the next snapshot to fit. Called by any thread while the storage is open; it must be quick, and must not throw.
      *
      * @return {@link Long#MAX_VALUE} if unknown, which is the default
      */

@@ -210,6 +210,12 @@ public final class SimulatedDisk implements Disk {
                 .sum();
     }
 
+    /** What the {@linkplain #capacity capacity} leaves; {@link Long#MAX_VALUE} if there is no limit. */
+    @Override
+    public long usableBytes() {
+        return capacity == Long.MAX_VALUE ? capacity : Math.max(0, capacity - usedBytes());
+    }
+
     /**
      * Copies the synced data to a new disk, as a volume snapshot does. The copy has the same name and faults, no limit on its capacity
      * and no bad blocks. Starting a node on it later simulates a rollback.

@@ -99,6 +99,9 @@ public interface Hosting {
      */
     void claim(StateMachine machine);
 
+    /** Makes the host compact its groups as if its disk were full. */
+    void onSpaceNeeded();
+
     /** Whether another group has used the replica's state machine too. */
     boolean sharesStateMachine();
 

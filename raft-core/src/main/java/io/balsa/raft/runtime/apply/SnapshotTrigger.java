@@ -12,7 +12,7 @@ import java.util.function.LongUnaryOperator;
 
 /**
  * Decides when a snapshot is due, and how many entries stay behind it. Defers it under load and backs off after a failure. The settings
- * that are unset follow the snapshot's size (ADR 161). Apply thread only.
+ * that are unset follow the snapshot's size (ADR 161) and the free disk space (ADR 186). Apply thread only.
  */
 public final class SnapshotTrigger {
 
@@ -26,6 +26,15 @@ public final class SnapshotTrigger {
     private static final int REPLAYED_LOG_PERCENT = 33;
 
     private static final int TRAILING_PART = 5;
+
+    /** The default number of trailing entries may always take this much. */
+    private static final long MIN_TRAILING_BYTES = 64 << 20;
+
+    /** The space for what the log receives while a snapshot is written, and for its unfinished segments. */
+    private static final long HEADROOM_BYTES = 128 << 20;
+
+    /** Asking for the free space takes system calls, so the answer serves until the log has grown by this much. */
+    private static final long BYTES_PER_SPACE_CHECK = 4 << 20;
 
     // A replay is short if it takes no longer than a restore at this rate, or than the minimum.
     private static final double RESTORE_BYTES_PER_NANO = (64 << 20) / 1e9;
@@ -54,6 +63,8 @@ public final class SnapshotTrigger {
     private final Clock clock;
     private final Kind kind;
     private final LongSupplier snapshotBytes;
+    private final LongSupplier usableBytes;
+    private final boolean hasExplicitPercent;
     private final float stagger; // this node's factor for the defaults
     private final float minLogPercent;
     private SnapshotConfig config;
@@ -65,14 +76,29 @@ public final class SnapshotTrigger {
     private long nanosBefore;
     private int failures;
     private long pauseUntilNanos;
+    private long nextSpaceCheckBytes;
+    private boolean lacksSpace;
+    private volatile long trailingBytes; // the allowance behind the newest snapshot; set by the snapshot thread
 
-    /** @param snapshotBytes the newest snapshot's size; 0 if there is none */
-    public SnapshotTrigger(SnapshotConfig config, Clock clock, Kind kind, NodeId self, LongSupplier snapshotBytes) {
+    /**
+     * @param snapshotBytes the newest snapshot's size; 0 if there is none
+     * @param usableBytes the free space of the storage, for any thread
+     */
+    public SnapshotTrigger(
+            SnapshotConfig config,
+            Clock clock,
+            Kind kind,
+            NodeId self,
+            LongSupplier snapshotBytes,
+            LongSupplier usableBytes) {
         this.clock = clock;
         this.kind = kind;
         this.snapshotBytes = snapshotBytes;
+        this.usableBytes = usableBytes;
+        trailingBytes = snapshotBytes.getAsLong() / TRAILING_PART;
+        hasExplicitPercent = config.explicitSettings().contains("minLogPercent");
         stagger = (float) (1 + MAX_STAGGER * ((self.value() * GOLDEN_RATIO) >>> 1) / 0x1p63);
-        minLogPercent = config.explicitSettings().contains("minLogPercent")
+        minLogPercent = hasExplicitPercent
                 ? config.minLogPercent()
                 : stagger * (kind == Kind.FULL ? REPLAYED_LOG_PERCENT : config.minLogPercent());
         this.config = config;
@@ -95,14 +121,30 @@ public final class SnapshotTrigger {
      * voter may lead when an absent member returns.
      */
     LongUnaryOperator trailingEntries(AppliedPosition position) {
-        long least = config.trailingEntries();
-        if (kind == Kind.INCREMENTAL
-                || config.explicitSettings().contains("trailingEntries")
-                || position.membership().members().size() == 1) {
-            return size -> least;
+        long count = config.trailingEntries();
+        if (config.explicitSettings().contains("trailingEntries") || position.entries() == 0) {
+            return size -> count;
         }
+        boolean mayExceedCount =
+                kind != Kind.INCREMENTAL && position.membership().members().size() > 1;
+        long logBytes = position.bytes() - bytesBefore;
         AppliedMarks marks = position.marks();
-        return size -> Math.max(least, marks.entriesWithin(size / TRAILING_PART, shortReplayNanos(size)));
+        return size -> {
+            long bytes = Math.min(size / TRAILING_PART, spaceForLog(logBytes + trailingBytes, size));
+            trailingBytes = mayExceedCount ? bytes : 0;
+            long least = Math.min(count, marks.entriesWithin(Math.max(MIN_TRAILING_BYTES, bytes), Long.MAX_VALUE));
+            return mayExceedCount ? Math.max(least, marks.entriesWithin(bytes, shortReplayNanos(size))) : least;
+        };
+    }
+
+    /**
+     * How large the log may be beside the next snapshot. If that snapshot would not even fit beside an empty log, the storage must
+     * delete an older one for it. A shorter log does not avoid that, so the log then only stays clear of a full disk.
+     */
+    private long spaceForLog(long logBytes, long nextSnapshotBytes) {
+        long freeBytes = Math.min(usableBytes.getAsLong(), Long.MAX_VALUE / 2) + logBytes;
+        long neededBytes = kind == Kind.INCREMENTAL || nextSnapshotBytes > freeBytes ? 0 : nextSnapshotBytes;
+        return Math.max(0, freeBytes - neededBytes - HEADROOM_BYTES);
     }
 
     private static long shortReplayNanos(long snapshotBytes) {
@@ -148,8 +190,19 @@ public final class SnapshotTrigger {
                 && (explicit || times > 1 ? count / times : (long) (count / (double) stagger)) >= threshold;
     }
 
+    /** Whether the log has grown by its share of the snapshot or, if that share is unset, as far as the disk allows. */
     private boolean isInProportion(AppliedPosition position) {
-        return position.bytes() - bytesBefore >= (long) (snapshotBytes.getAsLong() * (double) minLogPercent / 100);
+        long grownBytes = position.bytes() - bytesBefore;
+        long size = snapshotBytes.getAsLong();
+        if (grownBytes >= (long) (size * (double) minLogPercent / 100)) {
+            return true;
+        }
+        if (!hasExplicitPercent && position.bytes() >= nextSpaceCheckBytes) {
+            nextSpaceCheckBytes = position.bytes() + BYTES_PER_SPACE_CHECK;
+            long logBytes = grownBytes + trailingBytes;
+            lacksSpace = logBytes + grownBytes > spaceForLog(logBytes, size); // the state may have grown with the log
+        }
+        return lacksSpace;
     }
 
     /** The time until the backoff ends. */
@@ -165,6 +218,7 @@ public final class SnapshotTrigger {
         bytesBefore = bytes;
         nanosBefore = applyNanos;
         failures = 0;
+        nextSpaceCheckBytes = 0;
     }
 
     /** Whether a snapshot has failed since the last one that succeeded. */

@@ -91,6 +91,11 @@ final class HostedGroup implements Hosting {
         return registry.machines.isShared(id);
     }
 
+    @Override
+    public void onSpaceNeeded() {
+        host.parts().storage().onSpaceNeeded();
+    }
+
     /** Stages the store of a new replica, and returns whether that was possible. */
     boolean stageStore(Levels levels) {
         return storage instanceof StagedCreation staging && node.stageStore(levels, staging::stage);

@@ -107,22 +107,6 @@ public final class CommandCheck {
     }
 
     /**
-     * Why a leader must not append this entry, which no reserve covers, to its disk. If the other disks are alike, the write would leave
-     * the group without a leader.
-     */
-    public Optional<ProposalRefusedException> refusalByDisk(byte[] payload) {
-        long usableBytes = payload.length > Oversize.ORDINARY_BYTES && isOversized(payload)
-                ? parts.storage().usableBytes()
-                : Long.MAX_VALUE;
-        return usableBytes >= payload.length
-                ? Optional.empty()
-                : Optional.of(new ProposalRefusedException(
-                        Reason.DISK_FULL,
-                        "a command of " + payload.length + " bytes, but the leader's disk has " + usableBytes
-                                + " free"));
-    }
-
-    /**
      * Reserves a proposal's bytes for its validation. The application's {@code isRenewal} may decode the command without the validator's
      * checks, so it is called only if a renewal would get bytes that this proposal does not.
      */

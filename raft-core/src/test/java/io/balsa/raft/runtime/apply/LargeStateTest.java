@@ -15,6 +15,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @DisplayName("With a state of 200 MB and commands of 100 bytes")
 class LargeStateTest {
@@ -27,14 +30,25 @@ class LargeStateTest {
 
     private AppliedPosition position = new AppliedPosition(voters(1, 2, 3), true);
 
+    /** What the volume leaves for the log and the next snapshot. */
+    private long spaceBytes = Long.MAX_VALUE;
+
+    private long compactedBytes;
+
     /** The settings pass through a {@link RaftConfig}, which copies them. */
-    private static SnapshotTrigger trigger(Kind kind, long id, UnaryOperator<SnapshotConfig.Builder> settings) {
+    private SnapshotTrigger trigger(Kind kind, long id, UnaryOperator<SnapshotConfig.Builder> settings) {
         SnapshotConfig given = settings.apply(SnapshotConfig.builder()).build();
         SnapshotConfig copy = RaftConfig.builder().snapshots(given).build().snapshots();
-        return new SnapshotTrigger(copy, () -> 0, kind, NodeId.of(id), () -> STATE_BYTES);
+        return new SnapshotTrigger(
+                copy,
+                () -> 0,
+                kind,
+                NodeId.of(id),
+                () -> STATE_BYTES,
+                () -> spaceBytes - (position.bytes() - compactedBytes));
     }
 
-    private static SnapshotTrigger trigger(Kind kind, UnaryOperator<SnapshotConfig.Builder> settings) {
+    private SnapshotTrigger trigger(Kind kind, UnaryOperator<SnapshotConfig.Builder> settings) {
         return trigger(kind, 1, settings);
     }
 
@@ -144,5 +158,69 @@ class LargeStateTest {
         position = new AppliedPosition(voters(1), true);
         assertThat(trailingEntries(trigger(Kind.FULL, defaults -> defaults), CHEAP_NANOS))
                 .isEqualTo(10_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "FULL, 3, 8, 67",
+        "FULL, 1, 8, 67",
+        "INCREMENTAL, 3, 8, 67",
+        "DATABASE_COPY, 3, 8, 67",
+        "FULL, 1, 1000000000, 200",
+        "INCREMENTAL, 3, 1000000000, 200"
+    })
+    @DisplayName("large commands stay only within 64 MiB or a fifth of the snapshot, unless their number is set")
+    void limitsTheDefaultNumberOfEntries(Kind kind, long members, long snapshotBytes, long megabytes) {
+        position = new AppliedPosition(voters(LongStream.rangeClosed(1, members).toArray()), true);
+        EntryRun large = EntryRun.of(1, 1, EntryKind.COMMAND, List.of(new byte[1_000_000]));
+        for (int i = 0; i < 500; i++) {
+            position.advance(large, position.index() + 1);
+            position.addApplyNanos(SLOW_NANOS);
+        }
+
+        assertThat(trigger(kind, defaults -> defaults).trailingEntries(position).applyAsLong(snapshotBytes))
+                .isBetween(megabytes - 1, megabytes);
+        assertThat(trigger(kind, set -> set.trailingEntries(10_000))
+                        .trailingEntries(position)
+                        .applyAsLong(snapshotBytes))
+                .isEqualTo(10_000);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FULL", "DATABASE_COPY"})
+    @DisplayName("on a tight volume, the default log is no longer than the thresholds need")
+    void leavesSpaceForTheNextSnapshot(Kind kind) {
+        spaceBytes = STATE_BYTES + 50_000_000;
+        SnapshotTrigger trigger = trigger(kind, defaults -> defaults);
+
+        assertThat(entriesUntilDue(trigger, CHEAP_NANOS)).isBetween(100_000L, 125_000L);
+        assertThat(trigger.trailingEntries(position).applyAsLong(STATE_BYTES)).isEqualTo(10_000);
+    }
+
+    @Test
+    @DisplayName("the default log takes what a volume has to spare, and a set percentage takes what it needs")
+    void growsWithTheSpareSpace() {
+        spaceBytes = STATE_BYTES + (128 << 20) + 100_000_000;
+        assertThat(entriesUntilDue(trigger(Kind.DATABASE_COPY, defaults -> defaults), CHEAP_NANOS))
+                .isBetween(450_000L, 550_000L); // the other half is for the growth of the state
+
+        compactedBytes = position.bytes();
+        assertThat(entriesUntilDue(trigger(Kind.DATABASE_COPY, set -> set.minLogPercent(100)), CHEAP_NANOS))
+                .isGreaterThan(1_900_000L);
+    }
+
+    @Test
+    @DisplayName("the log does not give way to a snapshot that needs the space of an older one in any case")
+    void takesNoSnapshotsInVain() {
+        long stateBytes = 10 * STATE_BYTES;
+        SnapshotTrigger trigger = new SnapshotTrigger(
+                SnapshotConfig.defaults(),
+                () -> 0,
+                Kind.FULL,
+                NodeId.of(1),
+                () -> stateBytes,
+                () -> stateBytes * 3 / 4 - position.bytes());
+
+        assertThat(entriesUntilDue(trigger, 0)).isGreaterThan(6_000_000L);
     }
 }

@@ -97,7 +97,12 @@ class RestoringTest {
         SnapshotReceiver receiver = new SnapshotReceiver(storage, input -> {}, publisher, () -> 0, Probe.NONE);
         SnapshotAgent writer = new SnapshotAgent(storage, false, input -> {}, publisher, receiver, Probe.NONE);
         SnapshotTrigger trigger = new SnapshotTrigger(
-                SnapshotConfig.defaults(), () -> 0, SnapshotTrigger.Kind.FULL, SteppedNode.ONE, () -> 0);
+                SnapshotConfig.defaults(),
+                () -> 0,
+                SnapshotTrigger.Kind.FULL,
+                SteppedNode.ONE,
+                () -> 0,
+                () -> Long.MAX_VALUE);
         snapshots = new LocalSnapshots(recorder, library, trigger, writer, publisher, completer);
         ApplyAgent.State state = new ApplyAgent.State(
                 library,

@@ -21,7 +21,8 @@ class SnapshotTriggerTest {
             () -> this.nowNanos,
             SnapshotTrigger.Kind.FULL,
             SteppedNode.ONE,
-            () -> 0);
+            () -> 0,
+            () -> Long.MAX_VALUE);
     private long nowNanos = 1_000_000_000L;
 
     private void apply(int count) {

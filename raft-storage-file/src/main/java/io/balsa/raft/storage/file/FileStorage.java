@@ -174,9 +174,18 @@ public final class FileStorage implements Storage {
         }
     }
 
+    /**
+     * {@inheritDoc}
+     *
+     * <p>Includes the recycled segments, which the store gives up for any write that needs their space.
+     */
     @Override
     public long usableBytes() {
-        return disk.usableBytes();
+        OpenStore opened = store;
+        long freeBytes = disk.usableBytes();
+        return opened == null
+                ? freeBytes
+                : Math.max(freeBytes, freeBytes + opened.spareBytes()); // the sum may overflow
     }
 
     /**

@@ -136,6 +136,14 @@ public final class SharedFileStorage implements HostStorage {
     }
 
     @Override
+    public void onSpaceNeeded() {
+        SharedStore opened = store;
+        if (opened != null) {
+            opened.onSpaceNeeded();
+        }
+    }
+
+    @Override
     public long scrub() {
         try {
             return usable().scrubber.step();

@@ -33,6 +33,8 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -168,6 +170,47 @@ class LargeEntryTest {
         try (Store store = Store.open(kind, new NioDisk(directory))) {
             assertThat(store.log().usableBytes())
                     .isBetween(1L, directory.toFile().getTotalSpace());
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aVolumeThatReportsNoSizeIsNotFull() {
+        NioDisk sizeless = new NioDisk(Path.of("/proc"));
+
+        assertThat(sizeless.usableBytes()).isEqualTo(Long.MAX_VALUE);
+        assertThat(sizeless.isFull(new IOException("Input/output error"))).isFalse();
+    }
+
+    @Test
+    void recycledSegmentsCountAsFreeSpace() {
+        Disk withoutFreeSpace = new ForwardingDisk(disk) {
+            @Override
+            public long usableBytes() {
+                return 0;
+            }
+        };
+        try (Store store = Store.open(Kind.NODE, withoutFreeSpace)) {
+            for (int index = 1; index <= 6; index++) {
+                store.write(large(index, SEGMENT_BYTES * 3 / 4));
+            }
+            assertThat(store.log.usableBytes()).isZero();
+
+            compact(store.log, 6);
+
+            assertThat(store.log.usableBytes()).isBetween(SEGMENT_BYTES + 1L, 2L * SEGMENT_BYTES);
+        }
+    }
+
+    @Test
+    void aHostCompactsItsGroupsForACommandThatWasRefused() {
+        try (Store store = Store.open(Kind.HOST, disk).write(FIRST, large(2, SEGMENT_BYTES * 3 / 4))) {
+            SharedFileStorage host = store.host.orElseThrow();
+            assertThat(host.groupsToCompact()).isEmpty();
+
+            host.onSpaceNeeded();
+
+            assertThat(host.groupsToCompact()).containsExactly(1);
         }
     }
 

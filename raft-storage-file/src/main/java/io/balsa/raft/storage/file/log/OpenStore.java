@@ -83,6 +83,11 @@ public record OpenStore(
         return log.hasRoom(hardState.version());
     }
 
+    /** The size of the recycled segments. Any thread may call it. */
+    public long spareBytes() {
+        return log.spareBytes();
+    }
+
     public void install(LogPosition snapshot) throws IOException {
         log.install(snapshot, hardState.version());
     }

@@ -6,8 +6,8 @@ import io.balsa.raft.storage.file.directory.FileNames;
 import io.balsa.raft.storage.file.directory.Preallocation;
 import io.balsa.raft.storage.file.io.Obsolete;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Compacted segment files that are kept for reuse. Their blocks are already allocated, so syncs are fast without
@@ -26,9 +26,11 @@ final class SpareSegments {
      */
     private static final String NEVER_KEPT = FileNames.segment(0);
 
+    private record Spare(String name, long bytes) {}
+
     private final Disk disk;
     private final long segmentBytes;
-    private final Deque<String> spares = new ArrayDeque<>();
+    private final Queue<Spare> spares = new ConcurrentLinkedQueue<>(); // changed only under the lock
     private long excludedThrough = -1;
 
     SpareSegments(Disk disk, long segmentBytes) {
@@ -42,15 +44,20 @@ final class SpareSegments {
      * @return false, with nothing changed, if there are enough spares or the file is unsuitable
      */
     synchronized boolean keep(String segment) {
-        if (spares.size() == MAX_SPARES
-                || segment.equals(NEVER_KEPT)
-                || FileNames.baseOf(segment) <= excludedThrough
-                || !hasReusableSize(segment)
-                || !Obsolete.recycle(disk, segment, segment + FileNames.TEMPORARY)) {
+        if (spares.size() == MAX_SPARES || segment.equals(NEVER_KEPT) || FileNames.baseOf(segment) <= excludedThrough) {
             return false;
         }
-        spares.add(segment + FileNames.TEMPORARY);
+        long bytes = reusableBytes(segment);
+        if (bytes == 0 || !Obsolete.recycle(disk, segment, segment + FileNames.TEMPORARY)) {
+            return false;
+        }
+        spares.add(new Spare(segment + FileNames.TEMPORARY, bytes));
         return true;
+    }
+
+    /** The space that the spares take. Does not wait for the disk. */
+    long bytes() {
+        return spares.stream().mapToLong(Spare::bytes).sum();
     }
 
     /**
@@ -60,11 +67,13 @@ final class SpareSegments {
         excludedThrough = Math.max(excludedThrough, FileNames.baseOf(segment));
     }
 
-    private boolean hasReusableSize(String segment) {
+    /** The segment's size, or 0 if it cannot be reused. */
+    private long reusableBytes(String segment) {
         try (DiskFile file = disk.open(segment)) {
-            return Preallocation.isReusableSize(file.size(), segmentBytes);
+            long bytes = file.size();
+            return Preallocation.isReusableSize(bytes, segmentBytes) ? bytes : 0;
         } catch (IOException e) {
-            return false; // the segment is deleted instead
+            return 0; // the segment is deleted instead
         }
     }
 
@@ -75,7 +84,7 @@ final class SpareSegments {
      * @return false if no spare can be used now
      */
     synchronized boolean moveTo(String segment) throws IOException {
-        if (spares.isEmpty() || !Obsolete.recycle(disk, spares.element(), segment + FileNames.TEMPORARY)) {
+        if (spares.isEmpty() || !Obsolete.recycle(disk, spares.element().name, segment + FileNames.TEMPORARY)) {
             return false;
         }
         spares.remove();
@@ -86,13 +95,13 @@ final class SpareSegments {
     /** Deletes one spare, and returns whether it did. */
     synchronized boolean release() {
         return spares.stream()
-                .filter(spare -> Obsolete.delete(disk, spare))
+                .filter(spare -> Obsolete.delete(disk, spare.name))
                 .findFirst()
                 .map(spares::remove)
                 .orElse(false);
     }
 
     synchronized void releaseAll() {
-        spares.removeIf(spare -> Obsolete.delete(disk, spare));
+        spares.removeIf(spare -> Obsolete.delete(disk, spare.name));
     }
 }

@@ -71,6 +71,10 @@ public final class StoredLog implements Closeable {
         return writer.hasRoom(hardStateVersion);
     }
 
+    long spareBytes() {
+        return segments.spares().bytes();
+    }
+
     public void sync() throws IOException {
         writer.sync();
     }

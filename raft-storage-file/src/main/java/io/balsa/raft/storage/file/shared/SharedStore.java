@@ -217,6 +217,11 @@ public final class SharedStore implements Closeable {
                 .toList();
     }
 
+    /** Makes {@link #groupsToCompact} answer for a while as on a full disk. */
+    public void onSpaceNeeded() {
+        writer.onSpaceNeeded();
+    }
+
     /**
      * Some of the open groups whose entries the collector keeps copying, at a higher cost than that of a snapshot. A group whose compaction
      * fails is listed again only after as much copying.

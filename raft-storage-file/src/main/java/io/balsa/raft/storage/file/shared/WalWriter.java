@@ -312,6 +312,10 @@ final class WalWriter implements Closeable {
         return !space.isFull();
     }
 
+    void onSpaceNeeded() {
+        space.onLargeRecordRefused();
+    }
+
     boolean isShortOfSpace() {
         return space.isShort();
     }
