@@ -11,7 +11,9 @@ public final class ProposalRefusedException extends RaftException {
     public enum Reason {
         /** A {@link RaftConfig} limit on pending requests was reached, or validation lacked memory. Retry with backoff. */
         OVERLOADED,
-        /** The leader's disk is full and no other node has taken over. Retry with backoff. Reads still work. */
+        /**
+         * The leader's disk is full and no other node has taken over, or no quorum has disk space. Retry with backoff. Reads still work.
+         */
         DISK_FULL,
         /** A leadership transfer is in progress. Retry shortly, or at the next leader. */
         TRANSFER_IN_PROGRESS,

@@ -23,7 +23,7 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         NO_LEADER,
         /** The node has not joined yet, or was removed. */
         NO_MEMBER,
-        /** The disk is full, so the node accepts no commands. */
+        /** The disk is full, so the node accepts no commands. Or the node has just refused a large command that does not fit. */
         DISK_FULL,
         /** A disk write has stalled. */
         DISK_STALLED,
@@ -36,7 +36,7 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         BEHIND,
         /** A peer has been silent too long. Reported by the leader. */
         PEER_SILENT,
-        /** A peer's log is far behind. Reported by the leader. */
+        /** A peer's log is far behind, or the peer cannot receive or store commands. Reported by the leader. */
         PEER_LAGS,
         /** This node and a peer hold data of different bootstraps, so they refuse each other's messages. */
         FOREIGN_HISTORY,

@@ -2,7 +2,8 @@ package io.balsa.raft.core;
 
 /**
  * Measures how long a leader has had entries that it cannot commit, although heartbeats get through (ADR 160). A large message on a thin
- * link looks the same until it arrives, so the time that such a link needs for the message does not count.
+ * link looks the same until it arrives, so the time that such a link needs for the message does not count. A follower that
+ * reports a full or stalled disk is not waiting for its link, so the messages to that follower excuse nothing.
  */
 final class CommitStall {
 
@@ -11,13 +12,15 @@ final class CommitStall {
 
     private final RaftCore core;
     private final Replicator replicator;
+    private final SuccessorRanking reports;
     private long reached;
     private long waitedNanos;
     private long sendingNanos;
 
-    CommitStall(RaftCore core, Replicator replicator) {
+    CommitStall(RaftCore core, Replicator replicator, SuccessorRanking reports) {
         this.core = core;
         this.replicator = replicator;
+        this.reports = reports;
     }
 
     /** Counts heartbeats instead of time, so that a pause of this process is no stall. */
@@ -28,8 +31,10 @@ final class CommitStall {
         boolean excused = log.commitIndex() == log.lastIndex();
         for (Progress follower : replicator.followers()) {
             if (log.membership().isVoter(follower.id()) && isResponsive(follower)) {
-                excused |= follower.mode() == Progress.Mode.SNAPSHOT;
-                largestBytes = Math.max(largestBytes, follower.largestMessageBytes());
+                if (canStore(follower)) {
+                    excused |= follower.mode() == Progress.Mode.SNAPSHOT;
+                    largestBytes = Math.max(largestBytes, follower.largestMessageBytes());
+                }
                 sum += Math.min(follower.matchIndex(), log.commitIndex() + 1);
             }
         }
@@ -37,6 +42,11 @@ final class CommitStall {
         waitedNanos = excused || sum != reached ? 0 : waitedNanos + core.heartbeatIntervalNanos();
         sendingNanos = largestBytes * THIN_LINK_BYTE_NANOS;
         reached = sum;
+    }
+
+    private boolean canStore(Progress follower) {
+        Readiness reported = reports.reported(follower);
+        return reported != Readiness.DISK_FULL && reported != Readiness.DISK_STALLED;
     }
 
     private boolean isResponsive(Progress follower) {

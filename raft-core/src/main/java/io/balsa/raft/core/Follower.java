@@ -252,13 +252,7 @@ final class Follower extends Role {
         follow(request.from());
         long matchingIndex = log.last().term() == core.currentTerm() ? log.lastIndex() : verifiedIndex;
         log.commitTo(Math.min(request.leaderCommit(), matchingIndex));
-        core.send(new HeartbeatReply(
-                core.currentTerm(),
-                core.self(),
-                request.from(),
-                request.round(),
-                core.storeId(),
-                core.candidacy().leasePromiseNanos()));
+        replyToRound(request.from(), request.round());
         if (!core.hasNewStore()) {
             acknowledgedIndex = Math.max(acknowledgedIndex, request.leaderCommit());
         }
@@ -271,6 +265,20 @@ final class Follower extends Role {
         }
         repair.sendRequest(request.from());
         round = Math.max(round, request.round());
+    }
+
+    private void replyToRound(NodeId to, long heartbeatRound) {
+        long promiseNanos = core.candidacy().leasePromiseNanos();
+        core.send(
+                new HeartbeatReply(core.currentTerm(), core.self(), to, heartbeatRound, core.storeId(), promiseNanos));
+    }
+
+    /** Repeats the latest reply, which now reports the full disk. The leader would otherwise append commands until its next round. */
+    @Override
+    void onDiskFull() {
+        if (leader != null && round > 0) {
+            replyToRound(leader, round);
+        }
     }
 
     @Override

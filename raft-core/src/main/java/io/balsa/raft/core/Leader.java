@@ -46,6 +46,7 @@ final class Leader extends Role {
     private long roundNanos; // when that round was sent
     private long repairRound; // the latest round after which a follower has rejected entries or reported their loss
     private @Nullable BusyRounds busyRounds; // null unless the runtime lets this leader skip rounds
+    private boolean hasSeenFullDisk; // a follower has reported one in this term
     private long committedMembershipIndex = -1; // the latest membership known in this term to be committed
 
     Leader(RaftCore core) {
@@ -54,11 +55,11 @@ final class Leader extends Role {
         electedNanos = core.nowNanos();
         replicator = new Replicator(core);
         commitment = new Commitment(core);
-        commitStall = new CommitStall(core, replicator);
         reads = new ReadQueue(core);
         quota = new ProposalQuota(core.settings().maxUncommittedBytes());
         lease = new Lease(core.settings().options());
         transfer = new Transfer(core, replicator, lease);
+        commitStall = new CommitStall(core, replicator, transfer.ranking());
         changer = new MembershipChanger(core, this);
         stores = new StoreTracker(core, this);
     }
@@ -247,7 +248,9 @@ final class Leader extends Role {
     /** "If command received from client: append entry to local log, respond after entry applied" (figure 3.1). */
     @Override
     void onProposed(Input.Proposed input) {
-        if (transfer.pausesCommands() || core.disk().isFull()) {
+        if (transfer.pausesCommands()
+                || core.disk().isFull()
+                || (RaftLog.isCommand(input.kind()) && quorumLacksSpace())) {
             core.emit(new Notice.ProposalsRefused(input.batch(), 0, transfer.proposalRefusal()));
             return;
         }
@@ -270,6 +273,21 @@ final class Leader extends Role {
         if (taken < commands.size()) {
             core.emit(new Notice.ProposalsRefused(input.batch(), taken, Notice.Refusal.OVERLOADED));
         }
+    }
+
+    /**
+     * Whether so many voters report a full disk that no command could commit. They would drop the command and with it every later entry,
+     * so no later leader with this log could commit its no-op and serve reads (ADR 187). A silent voter may have space by now.
+     */
+    boolean quorumLacksSpace() {
+        return hasSeenFullDisk && Quorum.impossible(log.membership(), this::reportsFullDisk);
+    }
+
+    private boolean reportsFullDisk(NodeId id) {
+        Progress follower = replicator.follower(id);
+        return follower != null
+                && core.nowNanos() - follower.lastHeardNanos() < core.settings().electionTimeoutNanos()
+                && transfer.ranking().reported(follower) == Readiness.DISK_FULL;
     }
 
     /** The number of commands that fit into one message; at least one. */
@@ -552,6 +570,7 @@ final class Leader extends Role {
 
     @Override
     void onNotReady(HeartbeatReply reply, Readiness readiness) {
+        hasSeenFullDisk |= readiness == Readiness.DISK_FULL;
         transfer.ranking().onNotReady(reply.from(), reply.round(), readiness);
     }
 
@@ -610,7 +629,7 @@ final class Leader extends Role {
     private boolean isWorking(Progress follower) {
         return !follower.hasLostStore()
                 && core.nowNanos() - follower.lastHeardNanos() < core.settings().electionTimeoutNanos()
-                && transfer.ranking().reported(follower) != Readiness.UNABLE;
+                && !transfer.ranking().reported(follower).isUnable();
     }
 
     boolean isRestoring(NodeId id) {

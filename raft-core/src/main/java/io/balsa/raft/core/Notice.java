@@ -176,7 +176,7 @@ public sealed interface Notice {
         NOT_LEADER,
         /** Too many bytes are uncommitted or waiting for the disk. */
         OVERLOADED,
-        /** The leader's disk is full. */
+        /** The leader's disk is full, or those of too many followers. */
         DISK_FULL,
         /** A leadership transfer is in progress. */
         TRANSFER_IN_PROGRESS,

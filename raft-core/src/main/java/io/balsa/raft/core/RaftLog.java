@@ -257,12 +257,16 @@ final class RaftLog {
         return recent.hasTwoOversizedAfter(durableIndex());
     }
 
+    /** Whether entries of this kind are the application's, for which a full disk has no reserve. */
+    static boolean isCommand(EntryKind kind) {
+        return kind == EntryKind.COMMAND || kind == EntryKind.SESSION;
+    }
+
     /** Whether the runs contain commands that the log lacks. A log that has a run's last entry has the whole run. */
     boolean wouldAppendCommands(List<EntryRun> runs) {
         return runs.stream()
-                .anyMatch(run -> (run.kind() == EntryKind.COMMAND || run.kind() == EntryKind.SESSION)
-                        && run.lastIndex() > baseIndex()
-                        && !contains(run.lastPosition()));
+                .anyMatch(
+                        run -> isCommand(run.kind()) && run.lastIndex() > baseIndex() && !contains(run.lastPosition()));
     }
 
     // --- updates ---

@@ -16,16 +16,28 @@ public enum Readiness {
      * so that the leader knows it as soon as the server's log has caught up (ADR 157).
      */
     RESTORING,
-    /** The server's log is under repair, its disk is full or stalled, or it is quarantined because its state diverged. */
-    UNABLE;
+    /**
+     * The server's log is under repair, or it is quarantined because its state diverged. It still stores entries. An older release also
+     * reports a full or stalled disk in this way.
+     */
+    UNABLE,
+    /** The server's disk completes no write. */
+    DISK_STALLED,
+    /** The server's disk is full, so it drops the commands that it receives. */
+    DISK_FULL;
 
     /** Whether the follower would serve requests as the leader. */
     public boolean canServe() {
         return this == READY || this == DRAINING;
     }
 
+    /** Whether the follower is {@link #UNABLE} or worse. */
+    public boolean isUnable() {
+        return compareTo(UNABLE) >= 0;
+    }
+
     /** The worse of this and {@link #RESTORING}. */
     public Readiness whileRestoring() {
-        return this == UNABLE ? UNABLE : RESTORING;
+        return isUnable() ? this : RESTORING;
     }
 }

@@ -141,6 +141,9 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     /** Called when the sender of this reply reports that it is not ready to lead. */
     void onNotReady(HeartbeatReply reply, Readiness readiness) {}
 
+    /** Called when this server's disk has become full. */
+    void onDiskFull() {}
+
     /** Called when a follower reports with an acknowledgement that it is restoring its state. */
     void onRestoring(NodeId follower) {}
 

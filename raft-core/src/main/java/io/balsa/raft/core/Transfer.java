@@ -106,7 +106,7 @@ final class Transfer {
      * Advances the transfer. TimeoutNow is sent once the successor has the whole log, and resent with each heartbeat.
      */
     void advance(boolean resend) {
-        if (search != null && successor != null && ranking.readiness(successor) == Readiness.UNABLE) {
+        if (search != null && successor != null && ranking.readiness(successor).isUnable()) {
             failHandOver(search, ChangeRefusal.NO_SUCCESSOR);
         }
         if (search != null && successor == null) {
@@ -178,7 +178,7 @@ final class Transfer {
         }
         NodeId target = failed.target.get();
         return switch (ranking.readiness(target)) {
-            case DRAINING, UNABLE -> ChangeRefusal.NO_SUCCESSOR;
+            case DRAINING, UNABLE, DISK_STALLED, DISK_FULL -> ChangeRefusal.NO_SUCCESSOR;
             case BEHIND, RESTORING -> ChangeRefusal.LAGS;
             case READY ->
                 replicator.confirmedRound(target) > failed.round

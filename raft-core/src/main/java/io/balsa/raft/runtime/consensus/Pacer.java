@@ -173,7 +173,7 @@ public final class Pacer implements Duty, ProposalFilter {
 
     /** Whether every command is going to fail, so that none should wait for that. */
     private boolean failsEverything() {
-        return core.role() != RaftRole.LEADER || core.isDiskFull() || quarantine.isImposed();
+        return core.role() != RaftRole.LEADER || core.isDiskFull() || core.quorumLacksSpace() || quarantine.isImposed();
     }
 
     /** Returns a test of whether the commands that wait now have all been appended, or have failed. */

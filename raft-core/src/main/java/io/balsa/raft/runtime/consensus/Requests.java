@@ -241,7 +241,9 @@ public final class Requests {
             case OVERLOADED ->
                 new ProposalRefusedException(
                         Reason.OVERLOADED, "the leader has too many unsynced or uncommitted bytes");
-            case DISK_FULL -> new ProposalRefusedException(Reason.DISK_FULL, "the leader's disk is full");
+            case DISK_FULL ->
+                new ProposalRefusedException(
+                        Reason.DISK_FULL, "the leader's disk is full, or those of too many followers");
             case TRANSFER_IN_PROGRESS ->
                 new ProposalRefusedException(Reason.TRANSFER_IN_PROGRESS, "leadership transfer in progress");
             case TIMED_OUT ->

@@ -40,27 +40,27 @@ public final class StampCodec {
             List.of(Readiness.READY, Readiness.DRAINING, Readiness.BEHIND, Readiness.UNABLE);
 
     /**
-     * A restore is sent as the code of {@link Readiness#BEHIND} and then this byte, in a stamp without a position. Earlier releases ignore
-     * the byte, whereas they would take a new code for ready.
+     * These values are sent as a {@linkplain #coarse coarser} one and then a byte, their index plus one, in a stamp without a position.
+     * Earlier releases ignore the byte, whereas they would take a new code for ready.
      */
-    private static final byte RESTORING = 1;
+    private static final List<Readiness> DETAILED =
+            List.of(Readiness.RESTORING, Readiness.DISK_FULL, Readiness.DISK_STALLED);
 
     private StampCodec() {}
 
     static ByteBuffer encode(Stamp stamp) {
         Report report = stamp.report();
-        boolean restoring = stamp.readiness() == Readiness.RESTORING;
-        Readiness readiness = restoring ? Readiness.BEHIND : stamp.readiness();
-        int code = stamp.load() == 0 ? READINESS.indexOf(readiness) : LOAD_OFFSET + stamp.load();
+        int detail = DETAILED.indexOf(stamp.readiness()) + 1;
+        int code = stamp.load() == 0 ? READINESS.indexOf(coarse(stamp.readiness())) : LOAD_OFFSET + stamp.load();
         LogPosition last = positionIn(report);
         long historyId = report instanceof Report.GivenUp givenUp ? givenUp.historyId() : stamp.heardOf();
         long membersHash = report instanceof Report.EmptyMember empty ? empty.membersHash() : 0;
         boolean hasHistoryId = membersHash != 0 || historyId != 0;
         boolean hasPosition = hasHistoryId || !last.equals(LogPosition.ZERO);
         boolean hasCode = hasPosition || code != 0;
-        boolean hasRestore = restoring && !hasPosition;
+        boolean hasDetail = detail != 0 && !hasPosition;
         int length = HistoryCodec.sizeBytes(stamp.history()) + 1 + TAIL_BYTES;
-        length += (hasCode ? 1 : 0) + (hasRestore ? 1 : 0) + (hasPosition ? POSITION_BYTES : 0);
+        length += (hasCode ? 1 : 0) + (hasDetail ? 1 : 0) + (hasPosition ? POSITION_BYTES : 0);
         // Only a sender whose history has no forks sets these two fields, so the stamp has space for them.
         length += (hasHistoryId ? Long.BYTES : 0) + (membersHash == 0 ? 0 : Long.BYTES);
         ByteBuffer out =
@@ -73,8 +73,8 @@ public final class StampCodec {
         if (hasCode) {
             out.put((byte) code);
         }
-        if (hasRestore) {
-            out.put(RESTORING);
+        if (hasDetail) {
+            out.put((byte) detail);
         }
         if (hasPosition) {
             out.putLong(last.index()).putInt((int) Math.min(last.term(), Integer.MAX_VALUE));
@@ -86,6 +86,14 @@ public final class StampCodec {
             out.putLong(membersHash);
         }
         return out.flip();
+    }
+
+    private static Readiness coarse(Readiness readiness) {
+        return switch (readiness) {
+            case READY, DRAINING -> readiness;
+            case BEHIND, RESTORING -> Readiness.BEHIND;
+            case UNABLE, DISK_STALLED, DISK_FULL -> Readiness.UNABLE;
+        };
     }
 
     private static LogPosition positionIn(Report report) {
@@ -119,8 +127,9 @@ public final class StampCodec {
         long enrolled = in.getLong();
         int code = in.hasRemaining() ? Byte.toUnsignedInt(in.get()) : 0;
         Readiness readiness = code < READINESS.size() ? READINESS.get(code) : Readiness.READY;
-        if (readiness == Readiness.BEHIND && in.remaining() == 1 && in.get() == RESTORING) {
-            readiness = Readiness.RESTORING;
+        int detail = in.remaining() == 1 ? in.get() : 0;
+        if (detail > 0 && detail <= DETAILED.size() && coarse(DETAILED.get(detail - 1)) == readiness) {
+            readiness = DETAILED.get(detail - 1);
         }
         int load = code > LOAD_OFFSET + Stamp.FULL_LOAD ? 0 : Math.max(0, code - LOAD_OFFSET);
         return new Stamp(history, established, levels, supported, storeId, enrolled, readiness, load, 0, Report.NONE);

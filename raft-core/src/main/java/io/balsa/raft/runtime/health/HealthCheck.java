@@ -8,6 +8,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.PeerProgress;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Oversize;
@@ -85,6 +86,7 @@ public final class HealthCheck {
         checkProgress();
         members.forEach(this::checkPeer);
         followers.forEach(this::checkFrames);
+        followers.forEach(this::checkDisk);
         watchdog.stalls().forEach(stall -> report(Kind.STALLED, stall));
         AddressReport.problems(parts, status, move).forEach(problem -> report(Kind.ADDRESS, problem));
         parts.transport().duplicateIds().forEach(problem -> report(Kind.DUPLICATE_ID, problem));
@@ -163,6 +165,12 @@ public final class HealthCheck {
     private void checkFrames(PeerProgress follower) {
         Oversize.whyTooLargeFor(parts.transport(), follower.id(), follower.largestMessageBytes())
                 .ifPresent(problem -> report(Kind.PEER_LAGS, problem));
+    }
+
+    private void checkDisk(PeerProgress follower) {
+        if (follower.readiness() == Readiness.DISK_FULL && follower.silentNanos() < watchdog.thresholdNanos()) {
+            report(Kind.PEER_LAGS, "node " + follower.id().value() + " stores no commands, because its disk is full");
+        }
     }
 
     private void report(Kind kind, String sentence) {

@@ -31,9 +31,9 @@ public enum Impairment {
     UNDER_REPAIR(Traffic.REFUSED, Readiness.UNABLE, Leader.STAYS),
     /** The leader knows of the loss from the store id. */
     STORE_LOST(Traffic.REFUSED, Readiness.READY, Leader.STAYS),
-    DISK_FULL(Traffic.SERVED, Readiness.UNABLE, Leader.LEFT_TO_THE_CORE),
+    DISK_FULL(Traffic.SERVED, Readiness.DISK_FULL, Leader.LEFT_TO_THE_CORE),
     /** The disk has completed no write for {@code maxSyncDelay}. */
-    DISK_STALLED(Traffic.REFUSED, Readiness.UNABLE, Leader.LEFT_TO_THE_CORE);
+    DISK_STALLED(Traffic.REFUSED, Readiness.DISK_STALLED, Leader.LEFT_TO_THE_CORE);
 
     /** Whether health calls the replica ready. */
     public enum Traffic {

@@ -13,6 +13,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class StampTest {
 
@@ -64,14 +66,28 @@ final class StampTest {
     }
 
     @Test
-    void aRoutineCycleRecognizesExactlyTheStampsThatReportARestore() {
+    void aRoutineCycleRecognizesExactlyTheStampsThatReportARestoreOrADiskProblem() {
         for (int i = 0; i < 100; i++) {
             Stamp stamp = randomStamp().withLoad(random.nextInt(2));
             ByteBuffer frame =
                     ByteBuffer.allocate(300).position(3).put(stamp.encode()).position(3);
 
-            assertThat(StampCodec.mayReportRestore(frame)).isEqualTo(stamp.readiness() == Readiness.RESTORING);
+            assertThat(StampCodec.mayReportRestore(frame))
+                    .isEqualTo(stamp.readiness() == Readiness.RESTORING
+                            || stamp.readiness().compareTo(Readiness.UNABLE) > 0);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RESTORING, 2, 1, BEHIND", "DISK_FULL, 3, 2, UNABLE", "DISK_STALLED, 3, 3, UNABLE"})
+    void aDetailFollowsACodeThatEarlierReleasesKnow(Readiness readiness, byte code, byte detail, Readiness coarse) {
+        Stamp stamp = new Stamp(History.NONE, true, Levels.BASELINE, SupportedLevels.DEFAULT, 5, 0, readiness);
+        ByteBuffer frame = stamp.encode();
+        int last = frame.limit() - 1;
+
+        assertThat(List.of(frame.get(last - 1), frame.get(last))).containsExactly(code, detail);
+        assertThat(Stamp.of(frame).readiness()).isEqualTo(readiness);
+        assertThat(Stamp.of(frame.put(last, (byte) 99)).readiness()).isEqualTo(coarse);
     }
 
     private static boolean decodesTo(ByteBuffer frame, long history, Levels levels) {

@@ -322,6 +322,8 @@ public final class ClusterRun {
             new RollbackScenario(plan.seed(), trace).run(coverage);
         } else if (draws.chance(0.05)) {
             new SlowRestoreScenario(plan.seed(), trace).run(coverage);
+        } else if (draws.chance(0.08)) {
+            new FullDisksScenario(plan.seed(), trace).run(coverage);
         }
         if (plan.has(Trait.THIN_LINKS) && selfManagement.isEmpty()) {
             new FullLinksScenario(new ScriptedRun(FullLinks.plan(plan.seed(), /* windows= */ 1), trace)).run(coverage);

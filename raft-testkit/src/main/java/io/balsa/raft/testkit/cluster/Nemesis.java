@@ -38,6 +38,7 @@ final class Nemesis {
     private final RepeatedMessages repeatedMessages;
     private final Draws draws;
     private final Draws leasePauses;
+    private final Draws fullDisks;
     private Optional<FigureEight> figureEight = Optional.empty();
     private long attackLeadersUntilNanos;
     private long isolateAfterCommitUntilNanos;
@@ -62,6 +63,7 @@ final class Nemesis {
         partitions = new Partitions(world, network, servers);
         lateSnapshots = new LateSnapshots(world, network, Draws.stream(plan.seed(), "late snapshots"));
         repeatedMessages = new RepeatedMessages(world, network);
+        fullDisks = Draws.stream(plan.seed(), "full disks");
         leasePauses = Draws.stream(plan.seed(), "lease pauses");
         snapshotsOfAcknowledgedEntries =
                 new SnapshotsOfAcknowledgedEntries(world, network, this, Draws.stream(plan.seed(), "inside tail"));
@@ -408,12 +410,29 @@ final class Nemesis {
             case SYNC_FAILURE -> victim.diskFaults().failSync();
             case IO_ERROR -> victim.diskFaults().failAfter(1 + faultDraws.nextInt(12));
             case DISK_FULL -> {
-                victim.limitDiskSpace(faultDraws.nextInt(500));
-                world.in(scheduled.durationNanos(), victim::restoreDiskSpace);
+                fillDisk(victim, faultDraws.nextInt(500), scheduled.durationNanos());
+                fillOtherDisks(victim, scheduled.durationNanos());
             }
             case BIT_ROT -> supervisor.flipBit(victim, faultDraws);
             case WIPE -> supervisor.wipe(victim, faultDraws.nextBoolean());
             default -> throw new IllegalStateException("unknown fault " + scheduled);
+        }
+    }
+
+    private void fillDisk(SimulatedServer victim, int freeBytes, long nanos) {
+        victim.limitDiskSpace(freeBytes);
+        world.in(nanos, victim::restoreDiskSpace);
+    }
+
+    /** Replicas with equal volumes fill together, so any subset of the other disks may be full at the same time. */
+    private void fillOtherDisks(SimulatedServer first, long nanos) {
+        if (plan.hasMildFaults() || fullDisks.chance(0.6)) {
+            return;
+        }
+        for (SimulatedServer other : servers) {
+            if (!other.equals(first) && fullDisks.nextBoolean() && canTakeDown(Fault.DISK_FULL, other)) {
+                fillDisk(other, fullDisks.nextInt(500), nanos);
+            }
         }
     }
 }

@@ -115,6 +115,8 @@ public enum Counter {
     RECEPTION_SYNC_FAILURES("fsync EIO of a received snapshot => fail-stop", 100),
     /** The disk was full, and the node resumed by itself once space was free. */
     DISK_FULL_RECOVERED("ENOSPC recovered", 50),
+    /** A leader refused a command while a majority of the disks was full, and reads went on. */
+    REFUSED_FOR_FULL_QUORUM("refused for a full quorum", 10),
     /** Corrupt bytes were detected. */
     BIT_ROT_DETECTED("bit rot detected", 50),
     /**

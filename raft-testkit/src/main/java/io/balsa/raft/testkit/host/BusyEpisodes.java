@@ -18,10 +18,12 @@ final class BusyEpisodes {
 
     private final HostCluster cluster;
     private final Draws draws;
+    private final Draws fullDisks;
 
     BusyEpisodes(HostCluster cluster) {
         this.cluster = cluster;
         draws = cluster.draws;
+        fullDisks = Draws.stream(cluster.plan.seed(), "full disks");
     }
 
     /** A state machine hangs while its clients keep proposing. The host's other groups must still be served (G3). */
@@ -118,9 +120,12 @@ final class BusyEpisodes {
         cluster.groups.forEach(group -> group.replicasOn(group.hosts).forEach(group::startWrite));
     }
 
-    /** A full disk may delay the host's replicas, but must not stop them. */
+    /** Any subset of the disks is full. That may delay the hosts' replicas, but must not stop them. */
     void fillDisk() {
         cluster.pick(cluster.hosts).fillDisk();
+        if (fullDisks.nextBoolean()) {
+            cluster.hosts.stream().filter(host -> fullDisks.nextBoolean()).forEach(SimulatedHost::fillDisk);
+        }
         writeToRandomGroups(30);
     }
 

@@ -39,7 +39,7 @@ final class TransferRules {
 
         void onReply(NodeId from, Readiness readiness) {
             isTargetReady |= readiness.canServe() && target.orElse(from).equals(from);
-            mayAcceptCommands |= readiness == Readiness.UNABLE;
+            mayAcceptCommands |= readiness.isUnable();
         }
     }
 
