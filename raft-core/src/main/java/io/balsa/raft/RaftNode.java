@@ -464,6 +464,9 @@ public interface RaftNode extends AutoCloseable {
          * {@link MembershipAdmin}, with the address it listens on. The {@link #member members} name existing nodes and must
          * exclude this one. They need not include the leader, if its transport advertises its address. Has no effect once the
          * node is a member.
+         *
+         * <p>An empty node that lists this one as an initial voter gets its vote only until this node has heard of an existing cluster,
+         * and never with {@link #explicitBootstrap}. Neither limit applies to {@link MembershipAdmin#bootstrap}.
          */
         public Builder join() {
             joins = true;
@@ -472,8 +475,8 @@ public interface RaftNode extends AutoCloseable {
 
         /**
          * Keeps an empty node from starting a cluster, until {@link MembershipAdmin#bootstrap} is called on one initial voter. The node
-         * still follows an existing leader. Recommended for production, on all nodes and for good: nodes that have lost their disks can
-         * then never form a second cluster by themselves.
+         * still follows an existing leader. Recommended for production, on all nodes and for good, including those that {@link #join}:
+         * nodes that have lost their disks can then never form a second cluster by themselves.
          */
         public Builder explicitBootstrap() {
             explicitBootstrap = true;

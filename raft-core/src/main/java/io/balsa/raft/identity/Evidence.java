@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an empty node knows of an existing cluster: the id of a committed history (ADR 25). An initial voter hears the id from
- * a node that holds the history, or from another empty node. Any other node takes the id from the leader whose log it begins
- * to copy.
+ * What an empty node knows of an existing cluster: the id of a committed history (ADR 25). An initial voter or a joining node
+ * hears the id from a node that holds the history, or from another empty node. A learner or a joining node takes the id from the
+ * leader whose log it begins to copy, in place of any other.
  *
  * <p>Evidence prevents a second history (H3). Nodes 2 and 3 are wiped, and would elect each other as a new cluster beside node 1. Once either
  * has heard from node 1, it supports no empty candidate. The evidence is stored, because the recovery requires stopping node 1.

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * </ul>
  *
  * <p>A store that was created to join is absent from its initial membership, and is marked by that. That membership only lists
- * contacts, so the store keeps the id of the history that it copies in the field of the first contact.
+ * contacts, so the store keeps the id of the history that it has met or copies in the field of the first contact.
  */
 public final class StoreMark {
 

@@ -298,6 +298,81 @@ final class BootstrapTest {
                 .allMatch(id -> node(id).status().lastIndex() == 0 && says(id, Kind.CANNOT_VOTE, history));
     }
 
+    /** In these seeds, an empty candidate asks a joining node that has heard of the survivor. */
+    @ParameterizedTest
+    @ValueSource(longs = {5, 26})
+    void theLastCopySurvivesWipedNodesThatJoin(long seed) {
+        Coverage coverage = new Coverage();
+
+        new LostDisksScenario(seed, Optional.empty()).run(coverage);
+
+        assertThat(coverage.of(Counter.LAST_COPIES_KEPT)).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"no restart", "the same contacts", "other contacts", "the initial members"})
+    void aJoiningNodeThatHasMetAHistoryElectsNoEmptyNode(String restart) {
+        leaveEvidenceOnJoiningNodeTwo();
+
+        switch (restart) {
+            case "the same contacts" -> cluster.restart(2);
+            case "other contacts" -> start(withMembers(2, List.of(3)));
+            case "the initial members" -> start(withMembers(2, ALL));
+            default -> {}
+        }
+        startEmpty(3);
+        cluster.advance(15 * SECOND);
+
+        assertThat(node(3).status().lastIndex()).isZero();
+    }
+
+    @Test
+    void aJoiningNodeThatHasMetAHistoryFollowsAnotherOne() {
+        leaveEvidenceOnJoiningNodeTwo();
+        cluster.restart(2);
+
+        startEmpty(1, 3);
+        cluster.write("second history", 1, 2, 3);
+
+        assertThat(node(2).historyId()).isEqualTo(node(1).historyId());
+    }
+
+    @Test
+    void aJoiningNodeThatHasMetAHistoryVotesInAnOperatorsBootstrap() {
+        leaveEvidenceOnJoiningNodeTwo();
+        explicit = true;
+        startEmpty(1, 3);
+
+        String history = cluster.awaitDone(node(1).membership().bootstrap()).join();
+        cluster.write("second history", 1, 2, 3);
+
+        assertThat(node(2).historyId()).contains(history);
+    }
+
+    @Test
+    void oneFounderStartsWithTwoJoiningNodes() {
+        startEmpty(1);
+
+        startJoining(2, 3);
+        cluster.write("first", 1, 2, 3);
+
+        assertThat(node(3).historyId()).isPresent();
+    }
+
+    @Test
+    void explicitJoiningNodesVoteOnlyInAnOperatorsBootstrap() {
+        startEmpty(1);
+        explicit = true;
+        startJoining(2, 3);
+        cluster.advance(15 * SECOND);
+        assertThat(node(1).status().lastIndex()).isZero();
+
+        String history = cluster.awaitDone(node(1).membership().bootstrap()).join();
+        cluster.write("first", 1, 2, 3);
+
+        assertThat(node(3).historyId()).contains(history);
+    }
+
     @Test
     void aNodeWithEvidenceFollowsNoOtherHistory() {
         leaveEvidenceOnNodeTwo();
@@ -607,6 +682,25 @@ final class BootstrapTest {
         cluster.kill(1);
         cluster.advance(SECOND);
         return history;
+    }
+
+    /** Forms a cluster and loses all its disks, the last after its owner has asked the joining node 2 for a vote. */
+    private void leaveEvidenceOnJoiningNodeTwo() {
+        startEmpty(1, 2, 3);
+        cluster.write("lost", 1, 2, 3);
+        cluster.killAll();
+        cluster.startIfStopped(1);
+        startJoining(2);
+        cluster.advance(5 * SECOND);
+        cluster.kill(1);
+        cluster.advance(SECOND);
+        assertThat(node(2).status().lastIndex()).isZero();
+    }
+
+    private void startJoining(int... ids) {
+        for (int id : ids) {
+            start(cluster.newStore(id, ALL.stream().filter(other -> other != id).toList()));
+        }
     }
 
     private String bootstrapDespite(String history) {
