@@ -28,6 +28,7 @@ import io.balsa.raft.testkit.world.DiskRollbacks;
 import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.Trace;
+import io.balsa.raft.testkit.world.Witnesses;
 import io.balsa.raft.testkit.world.World;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -51,6 +52,7 @@ public final class ClusterRun {
     private final World world;
     private final Optional<Trace> trace;
     private final SimulatedNetwork network;
+    private final Witnesses witnesses;
     private final SafetyOracle oracle;
     private final CoverageWatch counters;
     private final Coverage coverage;
@@ -106,8 +108,9 @@ public final class ClusterRun {
         ServerEvents events = recorder.orElse(oracle);
         observer = new RunObserver(world, events, oracle.time(), counters, tracker, plan);
         network = new SimulatedNetwork(world, decisions, plan.networkProfile(), plan.size(), observer);
-        SimulatedServer.Setup setup =
-                new SimulatedServer.Setup(world, network, observer, plan, workload, coverage, this::runWhileBlocked);
+        witnesses = new Witnesses(world);
+        SimulatedServer.Setup setup = new SimulatedServer.Setup(
+                world, network, witnesses, observer, plan, workload, coverage, this::runWhileBlocked);
         for (int number = 1; number <= plan.size(); number++) {
             servers.add(new SimulatedServer(setup, number));
         }
@@ -154,6 +157,10 @@ public final class ClusterRun {
     public ClusterRun checkingEveryEvent() {
         fullCheckEvery = 1;
         return this;
+    }
+
+    Witnesses witnesses() {
+        return witnesses;
     }
 
     /** Adds a user's own clients, which {@code setup} starts. */

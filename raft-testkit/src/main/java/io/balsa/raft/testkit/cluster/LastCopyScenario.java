@@ -6,6 +6,7 @@ import static io.balsa.raft.testkit.cluster.ScriptedRun.SECOND;
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.coverage.PolicyCounter;
@@ -17,6 +18,7 @@ import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.world.DiskLosses;
 import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.Trace;
+import io.balsa.raft.testkit.world.Witnesses;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -148,6 +150,16 @@ final class LastCopyScenario implements DiskLosses.Servers {
     @Override
     public Optional<RaftNode> node(int id) {
         return script.server(id).node();
+    }
+
+    @Override
+    public NodeId nodeId(int id) {
+        return NodeId.of(id);
+    }
+
+    @Override
+    public Witnesses witnesses() {
+        return script.run.witnesses();
     }
 
     @Override

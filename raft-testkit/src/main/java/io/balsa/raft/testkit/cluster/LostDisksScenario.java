@@ -129,6 +129,7 @@ final class LostDisksScenario {
         }
         write(ALL);
         history = cluster.get(survivor).node().historyId();
+        history.ifPresent(cluster.run.witnesses()::expect);
     }
 
     /** This release marks the empty stores, and the earlier one bootstraps. All nodes usually stop before an entry names a store. */
@@ -264,12 +265,16 @@ final class LostDisksScenario {
                 && !instance.journal().containsAll(acknowledged)) {
             throw new Violation("H4", "node " + id + " leads with " + instance.journal() + " of " + acknowledged);
         }
-        if (status.lastIndex() == 0
-                && !hasSecondHistory
-                && !witnesses.contains(id)
-                && instance.node().health().has(RaftHealth.Kind.CANNOT_VOTE)) {
+        if (status.lastIndex() == 0 && !hasSecondHistory && isWitness(instance.store())) {
             witnesses.add(id);
         }
+    }
+
+    /** A joining node follows any leader, so the news comes too late if the node has already voted for an empty candidate. */
+    private boolean isWitness(ScriptedRun.Store store) {
+        NodeId id = NodeId.of(store.id());
+        return cluster.run.witnesses().hasHeard(id)
+                && (store.initial().contains(id) || !cluster.run.witnesses().mayHaveVotedBefore(id));
     }
 
     /**

@@ -39,6 +39,7 @@ import io.balsa.raft.testkit.world.ServerDisk;
 import io.balsa.raft.testkit.world.SimulatedCheckpoints;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.SimulatedProcess;
+import io.balsa.raft.testkit.world.Witnesses;
 import io.balsa.raft.testkit.world.World;
 import io.balsa.raft.testkit.world.WorldScheduler;
 import java.io.IOException;
@@ -81,6 +82,7 @@ final class SimulatedServer extends SimulatedProcess {
     record Setup(
             World world,
             SimulatedNetwork network,
+            Witnesses witnesses,
             RunObserver observer,
             Plan plan,
             Workload workload,
@@ -498,7 +500,8 @@ final class SimulatedServer extends SimulatedProcess {
                 initialMembership,
                 wrapper.apply(adapt(timers == null ? withJournal(newMachine) : timers)),
                 new ObservedStorage(storage, this, setup.observer, setup.coverage),
-                managedProcess.isPresent() ? managedProcess.get().transport : setup.network.transport(),
+                setup.witnesses.watch(
+                        managedProcess.isPresent() ? managedProcess.get().transport : setup.network.transport()),
                 build.map(own -> own.declaredIn(setup.plan.config())).orElse(setup.plan.config()),
                 Runnable::run,
                 managedProcess.map(process -> process.decisions.events).orElseGet(() -> new EventEmitter(id)),

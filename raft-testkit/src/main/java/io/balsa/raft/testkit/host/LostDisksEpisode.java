@@ -5,11 +5,13 @@ import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.world.DiskLosses;
 import io.balsa.raft.testkit.world.DiskLosses.Origin;
+import io.balsa.raft.testkit.world.Witnesses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,18 +19,20 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The last episode of some runs, because it leaves groups without a quorum. Three hosts create a new group, whose log is therefore not
- * compacted, and then suffer {@link DiskLosses}. A wiped host creates that group again, and joins its other groups.
+ * compacted, and then suffer {@link DiskLosses}. A wiped host creates that group again or joins it, and joins its other groups.
  */
 final class LostDisksEpisode implements DiskLosses.Servers {
 
     private final HostCluster cluster;
     private final Draws draws;
+    private final Draws rejoins;
     private final Origin origin;
     private final SimulatedGroup group;
 
     LostDisksEpisode(HostCluster cluster) {
         this.cluster = cluster;
         draws = cluster.draws;
+        rejoins = Draws.stream(cluster.plan.seed(), "rejoins");
         origin = Origin.draw(draws);
         List<SimulatedHost> hosts = new ArrayList<>(cluster.hosts);
         while (hosts.size() > 3) {
@@ -113,7 +117,7 @@ final class LostDisksEpisode implements DiskLosses.Servers {
     }
 
     private CompletableFuture<RaftNode> add(SimulatedGroup added, SimulatedHost host) {
-        return added.equals(group)
+        return added.equals(group) && rejoins.chance(0.6)
                 ? host.runtime().create(group.id, group.voters())
                 : host.runtime()
                         .join(
@@ -141,6 +145,16 @@ final class LostDisksEpisode implements DiskLosses.Servers {
     @Override
     public Optional<RaftNode> node(int id) {
         return host(id).replica(group).map(replica -> replica.node);
+    }
+
+    @Override
+    public NodeId nodeId(int id) {
+        return host(id).member.id();
+    }
+
+    @Override
+    public Witnesses witnesses() {
+        return group.witnesses;
     }
 
     @Override

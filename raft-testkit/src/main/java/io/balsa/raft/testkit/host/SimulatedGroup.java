@@ -14,6 +14,7 @@ import io.balsa.raft.testkit.oracle.ServerEvents;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.workload.CommandSizes;
 import io.balsa.raft.testkit.workload.OutcomeCounts;
+import io.balsa.raft.testkit.world.Witnesses;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,6 +40,7 @@ final class SimulatedGroup {
     final int id;
     final GroupApplication application;
     final GroupTimers timers;
+    final Witnesses witnesses;
     final CounterHistory clientHistory = new CounterHistory();
 
     /** Replaced when a restore or a new bootstrap starts another history. */
@@ -61,6 +63,7 @@ final class SimulatedGroup {
         this.id = id;
         this.hosts = hosts;
         oracle = newOracle();
+        witnesses = new Witnesses(cluster.world);
         application = new GroupApplication(cluster, this);
         timers = new GroupTimers(cluster, this);
     }

@@ -116,7 +116,7 @@ final class SimulatedReplica implements Probe {
                 initial,
                 adapt(outermost),
                 new ObservedStorage(storage),
-                transport,
+                group.witnesses.watch(transport),
                 cluster.plan.config(),
                 Runnable::run,
                 new EventEmitter(id),

@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.PipelineConfig;
-import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class DiskLosses {
     /** The servers of one group, numbered from 1. */
     public interface Servers {
 
-        /** Starts the server with its first arguments, unless it is running. */
+        /** Starts the server, unless it is running. An empty server may join, or get its first arguments. */
         void start(int id);
 
         /** Crashes the server if it is running. */
@@ -45,6 +45,10 @@ public final class DiskLosses {
 
         /** The server's node, if it is running. */
         Optional<RaftNode> node(int id);
+
+        NodeId nodeId(int id);
+
+        Witnesses witnesses();
 
         void advance(long nanos);
 
@@ -76,6 +80,7 @@ public final class DiskLosses {
                 .boxed()
                 .toList();
         history = servers.node(survivor).orElseThrow().historyId();
+        history.ifPresent(servers.witnesses()::expect);
     }
 
     /**
@@ -96,7 +101,7 @@ public final class DiskLosses {
     private boolean startAll() {
         servers.start(survivor);
         victims.forEach(servers::start);
-        return watchUntil(() -> victims.stream().allMatch(this::refusesBootstrap), 10 * SECOND, 50 * MILLISECOND);
+        return watchUntil(() -> victims.stream().allMatch(this::mustRefuseBootstrap), 10 * SECOND, 50 * MILLISECOND);
     }
 
     /** Wipes a server and lets it copy a prefix. Then the survivor stops, and the other servers are wiped or stopped. */
@@ -113,12 +118,12 @@ public final class DiskLosses {
         long whole = lastIndex(survivor);
         wipe(copier);
         int prefix = draws.nextInt(5);
-        watchUntil(() -> refusesBootstrap(copier) && lastIndex(copier) >= prefix, 3 * SECOND, MILLISECOND);
+        watchUntil(() -> mustRefuseBootstrap(copier) && lastIndex(copier) >= prefix, 3 * SECOND, MILLISECOND);
         if (draws.chance(0.8)) {
             servers.crash(survivor);
         }
         others.forEach(servers::crash);
-        boolean isWitness = refusesBootstrap(copier);
+        boolean isWitness = mustRefuseBootstrap(copier);
         watchUntil(() -> false, 300 * MILLISECOND, 50 * MILLISECOND);
         long copied = lastIndex(copier);
         if (draws.nextBoolean()) {
@@ -143,12 +148,10 @@ public final class DiskLosses {
         return servers.node(id).map(node -> node.status().lastIndex()).orElse(0L);
     }
 
-    private boolean refusesBootstrap(int id) {
+    private boolean mustRefuseBootstrap(int id) {
         return origin == Origin.EXPLICIT
                 || lastIndex(id) > 0
-                || servers.node(id)
-                        .filter(node -> node.health().has(RaftHealth.Kind.CANNOT_VOTE))
-                        .isPresent();
+                || (servers.node(id).isPresent() && servers.witnesses().hasHeard(servers.nodeId(id)));
     }
 
     /** Returns whether the condition came true in time. */
