@@ -462,6 +462,22 @@ class LargeEntryTest {
         assertThat(directBytes() - before).isLessThan(bytes / 2);
     }
 
+    @Test
+    void aLargeHeapBufferIsWrittenAndReadWithoutADirectCopyOfItsSize(@TempDir Path directory) throws IOException {
+        byte[] bytes = new byte[(4 << 20) + 1];
+        new Random(1).nextBytes(bytes);
+        ByteBuffer read = ByteBuffer.allocate(bytes.length + 1);
+        long before = directBytes();
+
+        try (DiskFile file = new NioDisk(directory).create("file")) {
+            file.writeAll(ByteBuffer.wrap(bytes), 7);
+            file.readAll(read, 7);
+        }
+
+        assertThat(read.mismatch(ByteBuffer.wrap(bytes))).isEqualTo(-1);
+        assertThat(directBytes() - before).isLessThan(256 << 10);
+    }
+
     private static long directBytes() {
         return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
                 .filter(pool -> pool.getName().equals("direct"))

@@ -12,11 +12,18 @@ public final class NioDiskFile implements DiskFile {
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(64 * 1024).asReadOnlyBuffer();
 
-    /** The JDK reads into a heap buffer through a direct one of the same size, which the thread then keeps. */
-    private static final int MAX_READ_BYTES = 1024 * 1024;
+    /**
+     * The JDK reads and writes a heap buffer through a direct one of the same size, which the thread then keeps. A snapshot's block still
+     * takes one call.
+     */
+    private static final int MAX_HEAP_CALL_BYTES = 128 * 1024;
 
     /** More than an ordinary entry needs. */
     private static final long LARGE_GROWTH_BYTES = 8 * 1024 * 1024;
+
+    private interface Transfer {
+        int run(ByteBuffer buffer, long position) throws IOException;
+    }
 
     private final FileChannel channel;
     private final LongSupplier usableBytes;
@@ -30,17 +37,29 @@ public final class NioDiskFile implements DiskFile {
 
     @Override
     public int read(ByteBuffer into, long position) throws IOException {
-        if (into.remaining() <= MAX_READ_BYTES) {
-            return channel.read(into, position);
-        }
-        int count = channel.read(into.slice(into.position(), MAX_READ_BYTES), position);
-        into.position(into.position() + Math.max(0, count));
-        return count;
+        return transfer(into, position, channel::read);
     }
 
     @Override
     public int write(ByteBuffer from, long position) throws IOException {
-        return channel.write(from, position);
+        return transfer(from, position, channel::write);
+    }
+
+    private static int transfer(ByteBuffer buffer, long position, Transfer call) throws IOException {
+        if (buffer.isDirect() || buffer.remaining() <= MAX_HEAP_CALL_BYTES) {
+            return call.run(buffer, position);
+        }
+        int done = 0;
+        while (buffer.hasRemaining()) {
+            int length = Math.min(buffer.remaining(), MAX_HEAP_CALL_BYTES);
+            int count = call.run(buffer.slice(buffer.position(), length), position + done);
+            if (count <= 0) {
+                return done == 0 ? count : done;
+            }
+            buffer.position(buffer.position() + count);
+            done += count;
+        }
+        return done;
     }
 
     /**
