@@ -27,6 +27,9 @@ final class SendBuffers {
      */
     static final int MAX_ENCRYPTED_BYTES = MAX_BYTES - 256;
 
+    /** Enough for a stream that carries only heartbeats and acknowledgements, as most do. */
+    private static final int SMALL_BYTES = 4 << 10;
+
     private final boolean encrypted;
     private final @Nullable ByteBuffer[] buffers = new ByteBuffer[2];
     private int current;
@@ -43,14 +46,16 @@ final class SendBuffers {
 
     /** Returns an empty buffer of at least this size, capped at about {@link #MAX_BYTES}. */
     ByteBuffer next(long bytes) {
-        return encrypted ? ByteBuffer.allocate((int) Math.min(bytes, MAX_ENCRYPTED_BYTES)) : nextReusedBuffer();
+        return encrypted ? ByteBuffer.allocate((int) Math.min(bytes, MAX_ENCRYPTED_BYTES)) : nextReusedBuffer(bytes);
     }
 
-    private ByteBuffer nextReusedBuffer() {
+    private ByteBuffer nextReusedBuffer(long bytes) {
+        int capacity = bytes <= SMALL_BYTES ? SMALL_BYTES : MAX_BYTES;
         current = 1 - current;
         ByteBuffer buffer = buffers[current];
-        if (buffer == null || buffer.hasRemaining()) { // never reuse a buffer that the client has not consumed
-            buffer = ByteBuffer.allocateDirect(MAX_BYTES);
+        // Never reuse a buffer that the client has not consumed.
+        if (buffer == null || buffer.hasRemaining() || buffer.capacity() < capacity) {
+            buffer = ByteBuffer.allocateDirect(capacity);
             buffers[current] = buffer;
         }
         return buffer.clear();
