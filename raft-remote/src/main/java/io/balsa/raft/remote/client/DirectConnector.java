@@ -1,5 +1,6 @@
 package io.balsa.raft.remote.client;
 
+import io.balsa.raft.remote.io.StagingEndPoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectableChannel;
@@ -9,7 +10,6 @@ import org.eclipse.jetty.io.ClientConnector;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
-import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.io.ssl.SslHandshakeListener;
 import org.eclipse.jetty.util.thread.Invocable;
@@ -31,7 +31,7 @@ final class DirectConnector extends ClientConnector {
         return new DirectEndPoint((SocketChannel) channel, selector, key, getScheduler());
     }
 
-    private static final class DirectEndPoint extends SocketChannelEndPoint implements SslHandshakeListener {
+    private static final class DirectEndPoint extends StagingEndPoint implements SslHandshakeListener {
 
         private volatile boolean isEstablished;
         private volatile boolean isDirect; // whether the selector thread ran the last task

@@ -2,8 +2,9 @@ package io.balsa.raft.remote.client;
 
 import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.remote.http.Router;
+import io.balsa.raft.remote.io.HeapBufferPool;
+import io.balsa.raft.remote.io.OutOfMemoryLog;
 import io.balsa.raft.remote.protocol.Batch;
-import io.balsa.raft.remote.protocol.LargeCommands;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.ReplyDecoder;
 import io.balsa.raft.remote.protocol.WatchBatch;
@@ -55,10 +56,10 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     private static final Pattern MILLIS = Pattern.compile("[0-9]{1,18}");
     private static final int MAX_ERROR_BYTES = 4096;
     private static final int MAX_RESOURCES = 256;
-    private static final int WRITE_BYTES = 64 << 10;
 
     private final HttpClient http = new HttpClient(new HttpClientTransportOverHTTP(new DirectConnector()));
     private final Map<String, Resource> resources = new ConcurrentHashMap<>();
+    private final OutOfMemoryLog outOfMemory = new OutOfMemoryLog();
     private final ScheduledThreadPoolExecutor executor;
     /**
      * Runs the callbacks. Its thread starts with the first callback. A queued callback still counts against its quota, which bounds the
@@ -85,6 +86,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         threads.setName("raft-client-io");
         threads.setDaemon(true);
         http.setExecutor(threads);
+        http.setByteBufferPool(new HeapBufferPool());
         http.setScheduler(new ScheduledExecutorScheduler("raft-client-timer", true));
         SslContextFactory.Client factory = new SslContextFactory.Client();
         tls.ifPresent(factory::setSslContext);
@@ -190,7 +192,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                                 .add(Batch.WAITED_HEADER, TimeUnit.NANOSECONDS.toMillis(stated.waitedNanos())));
                         token.ifPresent(value -> headers.put("Authorization", "Bearer " + value));
                     })
-                    .body(new ByteBufferRequestContent(Batch.CONTENT_TYPE, slicesOf(body)))
+                    .body(new ByteBufferRequestContent(Batch.CONTENT_TYPE, ByteBuffer.wrap(body)))
                     .timeout(
                             timeoutNanos + requestNanos + TimeUnit.MILLISECONDS.toNanos(attempt.exchange.extraMillis),
                             TimeUnit.NANOSECONDS)
@@ -205,18 +207,6 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
             attempt.onEnd.accept(new Ending(Ending.Kind.NOT_SENT, e.toString()));
             return () -> {};
         }
-    }
-
-    /** For each write, the JDK copies all that remains of a heap buffer into a direct one, which the thread then keeps. */
-    private static ByteBuffer[] slicesOf(byte[] body) {
-        if (body.length <= LargeCommands.ORDINARY_BYTES) {
-            return new ByteBuffer[] {ByteBuffer.wrap(body)};
-        }
-        ByteBuffer[] slices = new ByteBuffer[(body.length - 1) / WRITE_BYTES + 1];
-        for (int i = 0; i < slices.length; i++) {
-            slices[i] = ByteBuffer.wrap(body, i * WRITE_BYTES, Math.min(WRITE_BYTES, body.length - i * WRITE_BYTES));
-        }
-        return slices;
     }
 
     /** Jetty would parse the URL for each request, and build and parse it again for the Host header. */
@@ -336,6 +326,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                         ? "the connection was closed"
                         : result.getFailure().toString();
                 onEnd.accept(new Ending(begun ? Ending.Kind.BROKEN : Ending.Kind.NOT_SENT, message));
+                outOfMemory.report(result.getFailure());
             }
         }
 

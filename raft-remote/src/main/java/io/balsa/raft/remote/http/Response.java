@@ -67,7 +67,7 @@ public record Response(int status, Map<String, String> headers, long length, Bod
         try (body) {
             OutputStream out = exchange.respond(status, headers, length);
             if (length != 0 && !exchange.method().equals("HEAD")) {
-                body.writeTo(out);
+                body.writeTo(new SlicedOutput(out));
             }
             out.close(); // not after a failure: a truncated body must not look complete
         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.balsa.raft.remote.io.OutOfMemoryLog;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.LargeCommands;
 import io.balsa.raft.remote.protocol.TakesLargeBatches;
@@ -46,6 +47,7 @@ public final class Router implements HttpHandler {
     private final List<Entry> entries;
     private final AccessControl access;
     private final Semaphore discardSlots;
+    private final OutOfMemoryLog outOfMemory = new OutOfMemoryLog();
     private final LargeUploads largeUploads = new LargeUploads(System::nanoTime);
 
     /** A router in which the first matching route wins. */
@@ -75,6 +77,9 @@ public final class Router implements HttpHandler {
         try {
             Response response = respond(exchange, releases).with("X-Content-Type-Options", "nosniff");
             (access.needsNewHandshake(exchange) ? response.with("Connection", "close") : response).sendTo(exchange);
+        } catch (IOException | OutOfMemoryError e) {
+            outOfMemory.report(e);
+            throw e;
         } finally {
             releases.forEach(Runnable::run);
         }
@@ -279,7 +284,7 @@ public final class Router implements HttpHandler {
                 .orElseThrow(() -> overloaded(entry, "another large command is in progress"));
     }
 
-    private static byte[] readLarge(Exchange exchange, LargeUploads.Upload upload, int bytes) throws IOException {
+    private byte[] readLarge(Exchange exchange, LargeUploads.Upload upload, int bytes) throws IOException {
         InputStream in = exchange.body();
         byte[] buffer = new byte[READ_BYTES];
         for (int left = bytes; left > 0; ) {
@@ -306,10 +311,11 @@ public final class Router implements HttpHandler {
         return UPLOAD_NANOS + LargeCommands.extraUploadNanos(batchBytes);
     }
 
-    private static int readSome(InputStream in, byte[] buffer, int offset, int length) {
+    private int readSome(InputStream in, byte[] buffer, int offset, int length) {
         try {
             return in.read(buffer, offset, length);
         } catch (IOException e) {
+            outOfMemory.report(e);
             throw new HttpProblem(408, "the upload stalled or broke off");
         }
     }

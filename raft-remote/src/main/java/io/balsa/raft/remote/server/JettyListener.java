@@ -2,17 +2,23 @@ package io.balsa.raft.remote.server;
 
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Router;
+import io.balsa.raft.remote.io.HeapBufferPool;
+import io.balsa.raft.remote.io.StagingEndPoint;
 import io.balsa.raft.remote.protocol.WatchBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLContext;
-import org.eclipse.jetty.io.ArrayByteBufferPool;
 import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.io.ManagedSelector;
+import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.server.AbstractConnectionFactory;
+import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -35,7 +41,6 @@ public final class JettyListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JettyListener.class);
 
     private static final int HEAP_BYTES_PER_CONNECTION = 128 << 10;
-    private static final int POOLED_BYTES = 4 << 20;
 
     /** For the selector, and for refusals, which do not block. */
     private static final int SPARE_THREADS = 16;
@@ -69,15 +74,13 @@ public final class JettyListener implements AutoCloseable {
         QueuedThreadPool threads = new QueuedThreadPool(Math.min(maxRequests, maxConnections) + SPARE_THREADS, 2);
         threads.setName(name);
         threads.setStopTimeout(1000);
-        server = new Server(threads, null, new ArrayByteBufferPool(0, -1, -1, -1, POOLED_BYTES, POOLED_BYTES));
+        server = new Server(threads, null, new HeapBufferPool());
         HttpConfiguration http = new HttpConfiguration();
         http.setSendServerVersion(false);
         http.setHeaderCacheSize(0); // each connection's cache is large, and would match tokens case-insensitively
         http.addCustomizer(new SecureRequestCustomizer(false));
-        connector = new ServerConnector(
+        connector = new StagingConnector(
                 server,
-                0,
-                1,
                 AbstractConnectionFactory.getFactories(
                         tls.map(JettyListener::tlsFactory).orElse(null), new HttpConnectionFactory(http)));
         connector.setHost(address.getAddress().getHostAddress());
@@ -118,6 +121,20 @@ public final class JettyListener implements AutoCloseable {
     @Override
     public void close() {
         LifeCycle.stop(server);
+    }
+
+    private static final class StagingConnector extends ServerConnector {
+
+        StagingConnector(Server server, ConnectionFactory[] factories) {
+            super(server, /* acceptors= */ 0, /* selectors= */ 1, factories);
+        }
+
+        @Override
+        protected SocketChannelEndPoint newEndPoint(SocketChannel channel, ManagedSelector selector, SelectionKey key) {
+            SocketChannelEndPoint endPoint = new StagingEndPoint(channel, selector, key, getScheduler());
+            endPoint.setIdleTimeout(getIdleTimeout());
+            return endPoint;
+        }
     }
 
     /** Jetty's own report of the limit is among the lines that only DEBUG shows. */

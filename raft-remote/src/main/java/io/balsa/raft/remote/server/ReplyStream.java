@@ -18,8 +18,6 @@ abstract sealed class ReplyStream permits BatchStream, WatchStream {
     static final long LINGER_MILLIS = 10;
     static final long MAX_KEEP_ALIVE_MILLIS = 250;
 
-    private static final int WRITE_BYTES = 64 << 10;
-
     final RunningBatch running;
     private byte[] first = {};
 
@@ -38,7 +36,7 @@ abstract sealed class ReplyStream permits BatchStream, WatchStream {
         return Response.stream(Batch.CONTENT_TYPE, isOver() ? first.length : -1, new Response.Body() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
-                write(first, out);
+                out.write(first);
                 first = new byte[0]; // its budget is released next
                 writeRest(out);
             }
@@ -54,18 +52,11 @@ abstract sealed class ReplyStream permits BatchStream, WatchStream {
         try {
             while (!isOver()) {
                 out.flush();
-                write(Reply.encode(next()), out);
+                out.write(Reply.encode(next()));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the server is stopping");
-        }
-    }
-
-    /** The JDK keeps a direct buffer per thread that is as large as that thread's largest write. */
-    private static void write(byte[] bytes, OutputStream out) throws IOException {
-        for (int offset = 0; offset < bytes.length; offset += WRITE_BYTES) {
-            out.write(bytes, offset, Math.min(WRITE_BYTES, bytes.length - offset));
         }
     }
 }
