@@ -1,6 +1,8 @@
 package io.balsa.raft.remote.client;
 
 import io.balsa.raft.remote.protocol.Batch;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,8 @@ final class Target {
     long commandWaitNanos;
 
     private final ClientSettings settings;
+    private final List<Link> hosts =
+            new ArrayList<>(1); // the endpoints whose latest reply shows that they have the group
     private int turn;
     private int meanAnswerBytes;
     private boolean isWaiting;
@@ -54,6 +58,22 @@ final class Target {
     /** The endpoint to try after the current one. */
     Link next(Directory directory) {
         return directory.alternativeTo(link, ++turn);
+    }
+
+    void onHostedBy(Link endpoint, Directory directory) {
+        if (!hosts.contains(endpoint)) {
+            hosts.removeIf(host -> !directory.knows(host));
+            hosts.add(endpoint);
+        }
+    }
+
+    void onMissingAt(Link endpoint, Directory directory) {
+        hosts.removeIf(host -> host.equals(endpoint) || !directory.knows(host));
+    }
+
+    /** Whether an endpoint has shown that it has the group. That endpoint may be down now. */
+    boolean isHosted() {
+        return !hosts.isEmpty();
     }
 
     void onRequest(Environment clock) {

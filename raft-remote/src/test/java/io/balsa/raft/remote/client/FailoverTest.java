@@ -1,6 +1,7 @@
 package io.balsa.raft.remote.client;
 
 import static io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour.BUSY;
+import static io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour.LACKS_GROUP;
 import static io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour.PROMPT;
 import static io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour.REDIRECTS_TO_FIRST;
 import static io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour.SILENT;
@@ -10,6 +11,7 @@ import static io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour.STALLED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.remote.RequestRejectedException;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.runtime.request.Completion;
 import java.util.List;
@@ -79,12 +81,37 @@ class FailoverTest {
 
     @Test
     void aRejectedRequestDoesNotReturnToADeadEndpoint() {
-        ScriptedEndpoints endpoints = new ScriptedEndpoints(SILENT, PROMPT, ScriptedEndpoints.Behaviour.LACKS_GROUP);
+        ScriptedEndpoints endpoints = new ScriptedEndpoints(SILENT, PROMPT, LACKS_GROUP);
 
         var read = endpoints.client(30_000).send(READ, Completion.ON_EXECUTOR);
         endpoints.finish(read);
 
         assertThat(endpoints.receivers).containsExactly(0, 2, 1);
+    }
+
+    @Test
+    void aGroupIsUnknownOnlyOnceItsEndpointHasSaidSo() {
+        ScriptedEndpoints endpoints = new ScriptedEndpoints(PROMPT, LACKS_GROUP, LACKS_GROUP);
+        ClientCore client = endpoints.client(30_000);
+        endpoints.finish(client.send(READ, Completion.ON_EXECUTOR));
+
+        for (ScriptedEndpoints.Behaviour outage : List.of(REDIRECTS_TO_FIRST, SILENT)) {
+            endpoints.behaviours[0] = outage;
+            var read = client.send(READ, Completion.ON_EXECUTOR);
+            endpoints.finish(read);
+
+            assertThatThrownBy(read::join)
+                    .cause()
+                    .isNotInstanceOf(RequestRejectedException.class)
+                    .hasMessageNotContaining("no replica");
+        }
+
+        endpoints.behaviours[0] = LACKS_GROUP;
+        var read = client.send(READ, Completion.ON_EXECUTOR);
+        endpoints.finish(read);
+        assertThatThrownBy(read::join)
+                .cause()
+                .hasFieldOrPropertyWithValue("reason", RequestRejectedException.Reason.UNKNOWN_GROUP);
     }
 
     @Test
