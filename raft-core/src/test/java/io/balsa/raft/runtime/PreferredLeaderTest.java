@@ -9,6 +9,7 @@ import io.balsa.raft.message.TimeoutNow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -84,6 +85,77 @@ class PreferredLeaderTest {
         assertThat(term() - term).as("lost, returned once, and lost again").isEqualTo(3);
         advance(480);
         assertThat(cluster.awaitLeader()).isEqualTo(1);
+    }
+
+    @Test
+    void cleanDeploymentsDoNotLengthenTheWait() {
+        start(true, 9, 5);
+
+        for (int i = 0; i < 5; i++) {
+            var unused = cluster.node(1).transferLeadership(2);
+            advance(2);
+            cluster.stop(1);
+            advance(2);
+            cluster.start(1);
+            advance(10);
+            assertThat(cluster.awaitLeader()).isEqualTo(2);
+            advance(10);
+
+            assertThat(cluster.awaitLeader()).as("after deployment %d", i).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aSlowCommandOnAllNodesDoesNotKeepTheLeadershipAway() {
+        start(true, 9, 5);
+        var unused = cluster.node(1).transferLeadership(2);
+        advance(1);
+
+        for (int i = 0; i < 3; i++) {
+            stall(2, 3, 1, 2, 3);
+            advance(4);
+        }
+
+        assertThat(cluster.awaitLeader()).isEqualTo(1);
+    }
+
+    @Test
+    void aVoterThatAloneKeepsFallingBehindIsNotAsked() {
+        start(true, 9, 5);
+        var unused = cluster.node(1).transferLeadership(2);
+        advance(1);
+        long term = term();
+
+        for (int i = 0; i < 10; i++) {
+            stall(2, 3, 1);
+            advance(4);
+        }
+
+        assertThat(term()).isEqualTo(term);
+    }
+
+    @Test
+    void aVoterThatKeepsStallingAsTheLeaderIsAskedLessAndLessOften() {
+        start(true, 9, 5);
+        int stalls = 0;
+
+        for (int second = 0; second < 200; second++) {
+            if (cluster.awaitLeader() == 1) {
+                stall(1, 8, 1);
+                stalls++;
+            }
+            advance(1);
+        }
+
+        assertThat(stalls).isBetween(2, 5);
+    }
+
+    /** Proposes a command that takes these servers this many seconds. */
+    private void stall(long leader, int seconds, long... ids) {
+        LongStream.of(ids).forEach(id -> cluster.server(id).agents.block("apply"));
+        var unused = cluster.propose(leader, "slow");
+        advance(seconds);
+        LongStream.of(ids).forEach(id -> cluster.server(id).agents.unblock("apply"));
     }
 
     @Test

@@ -3,9 +3,17 @@ package io.balsa.raft.runtime.feature.handover;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Readiness;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.message.RequestVote;
+import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.LagMonitor;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.Stamp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,22 +21,25 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a leader yield to a voter of higher priority, once that voter has been ready for a while (ADR 159). The wait grows with each of
- * the voter's recent <em>lapses</em>: it lost the leadership, stopped being ready, or did not take over when it was asked. A voter that
+ * Makes a leader yield to a voter of higher priority, once that voter has been ready for a while (ADR 159). The wait is longer after an
+ * <em>interruption</em>: the voter handed the leadership over, or stopped being ready. It doubles with each <em>lapse</em>, which clients
+ * notice: the voter lost the leadership, handed it over because it was impaired, or did not take over when it was asked. A voter that
  * restarts forgets, so the other nodes count. Consensus thread only.
  */
-public final class PreferredLeader implements Duty {
+public final class PreferredLeader implements Duty, MessageFilter {
 
     // In election timeouts.
     private static final int FIRST_WAIT = 2;
-    private static final int WAIT_AFTER_LAPSE = 15;
+    private static final int LONGER_WAIT = 15;
+    private static final int SHARED_LAG = 2; // how much later a follower may finish the same slow commands
     private static final int MAX_DOUBLINGS = 5;
-    private static final int MEMORY = 2 * (WAIT_AFTER_LAPSE << MAX_DOUBLINGS);
+    private static final int MEMORY = 2 * (LONGER_WAIT << MAX_DOUBLINGS);
 
     /** What this node has seen of a voter that outranks it. */
     private static final class Rival {
         private int lapses;
-        private long lapseNanos;
+        private long memoryEndNanos; // of the latest interruption
+        private boolean interrupted;
         private boolean ready;
         private long readySinceNanos;
         private boolean asked; // and the outcome is not known yet
@@ -36,18 +47,41 @@ public final class PreferredLeader implements Duty {
 
     private final RaftCore core;
     private final Handover handover;
+    private final LagMonitor lag;
     private final NodeLog log;
     private final long timeoutNanos;
     private final Map<NodeId, Rival> rivals = new TreeMap<>();
     private long term;
     private @Nullable NodeId leader; // of that term
+    private long transferredTerm; // the latest term whose leader is known to have handed over
+    private @Nullable NodeId predecessor; // that leader, if it chose this node and has not voted yet
+    private long sharedLagEndNanos;
     private boolean waits;
 
-    public PreferredLeader(RaftCore core, Handover handover, NodeLog log, long timeoutNanos) {
+    public PreferredLeader(
+            RaftCore core, Handover handover, LagMonitor lag, NodeLog log, long timeoutNanos, long nowNanos) {
         this.core = core;
         this.handover = handover;
         this.log = log;
         this.timeoutNanos = timeoutNanos;
+        this.lag = lag;
+        sharedLagEndNanos = nowNanos;
+    }
+
+    @Override
+    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+        if (message instanceof TimeoutNow && message.term() == core.currentTerm()) {
+            transferredTerm = message.term();
+            predecessor = message.from();
+        } else if (message instanceof RequestVote request && request.cause() == RequestVote.Cause.TRANSFER) {
+            transferredTerm = Math.max(transferredTerm, request.term() - 1);
+        } else if (message instanceof RequestVoteReply && message.from().equals(predecessor)) {
+            predecessor = null;
+            if (message.term() == transferredTerm + 1 && !stamp.readiness().canServe() && outranks(message.from())) {
+                onLapse(rival(message.from()), cycle.nowNanos());
+            }
+        }
+        return true;
     }
 
     @Override
@@ -71,7 +105,11 @@ public final class PreferredLeader implements Duty {
         rivals.keySet().removeIf(id -> !outranks(id));
         rivals.values().forEach(rival -> rival.ready = false);
         if (leader != null && outranks(leader)) {
-            onLapse(rivals.computeIfAbsent(leader, id -> new Rival()), nowNanos);
+            if (term == transferredTerm) {
+                onInterruption(rival(leader), nowNanos);
+            } else {
+                onLapse(rival(leader), nowNanos);
+            }
         }
         term = core.currentTerm();
         leader = null;
@@ -91,10 +129,15 @@ public final class PreferredLeader implements Duty {
     private void lead(long nowNanos) {
         rivals.keySet().removeIf(id -> !outranks(id));
         List<NodeId> ready = core.readySuccessors();
-        ready.stream().filter(this::outranks).forEach(id -> rivals.computeIfAbsent(id, any -> new Rival()));
+        ready.stream().filter(this::outranks).forEach(this::rival);
+        if (lag.lagNanos() >= timeoutNanos / 2) {
+            sharedLagEndNanos = nowNanos + SHARED_LAG * timeoutNanos;
+        }
         List<NodeId> due = new ArrayList<>();
         rivals.forEach((id, rival) -> {
-            if (isDue(rival, ready.contains(id), nowNanos)) {
+            if (!ready.contains(id) && sharesLag(id, nowNanos)) {
+                rival.asked = false;
+            } else if (isDue(rival, ready.contains(id), nowNanos)) {
                 due.add(id);
             }
             waits |= rival.ready;
@@ -105,13 +148,22 @@ public final class PreferredLeader implements Duty {
         }
     }
 
+    /** Whether the voter is behind while this node lags too. What delays all nodes is load, and says nothing about the voter. */
+    private boolean sharesLag(NodeId id, long nowNanos) {
+        return nowNanos - sharedLagEndNanos < 0
+                && core.followers().stream()
+                        .anyMatch(peer -> peer.id().equals(id)
+                                && peer.readiness() == Readiness.BEHIND
+                                && peer.silentNanos() < timeoutNanos);
+    }
+
     private boolean isDue(Rival rival, boolean ready, long nowNanos) {
         if (ready != rival.ready) {
             rival.ready = ready;
             rival.readySinceNanos = nowNanos;
             rival.asked = false;
             if (!ready) {
-                onLapse(rival, nowNanos);
+                onInterruption(rival, nowNanos);
             }
         }
         if (!ready || nowNanos - rival.readySinceNanos < waitNanos(rival, nowNanos)) {
@@ -125,18 +177,28 @@ public final class PreferredLeader implements Duty {
         return rival.asked;
     }
 
-    private void onLapse(Rival rival, long nowNanos) {
-        rival.lapses = Math.min(recentLapses(rival, nowNanos), MAX_DOUBLINGS) + 1;
-        rival.lapseNanos = nowNanos;
+    private void onInterruption(Rival rival, long nowNanos) {
+        rival.lapses = isRemembered(rival, nowNanos) ? rival.lapses : 0;
+        rival.interrupted = true;
+        rival.memoryEndNanos = nowNanos + MEMORY * timeoutNanos;
     }
 
-    private int recentLapses(Rival rival, long nowNanos) {
-        return nowNanos - rival.lapseNanos < MEMORY * timeoutNanos ? rival.lapses : 0;
+    private void onLapse(Rival rival, long nowNanos) {
+        onInterruption(rival, nowNanos);
+        rival.lapses = Math.min(rival.lapses, MAX_DOUBLINGS) + 1;
+    }
+
+    private static boolean isRemembered(Rival rival, long nowNanos) {
+        return rival.interrupted && nowNanos - rival.memoryEndNanos < 0;
     }
 
     private long waitNanos(Rival rival, long nowNanos) {
-        int lapses = recentLapses(rival, nowNanos);
-        return timeoutNanos * (lapses == 0 ? FIRST_WAIT : WAIT_AFTER_LAPSE << (lapses - 1));
+        return timeoutNanos
+                * (isRemembered(rival, nowNanos) ? LONGER_WAIT << Math.max(0, rival.lapses - 1) : FIRST_WAIT);
+    }
+
+    private Rival rival(NodeId id) {
+        return rivals.computeIfAbsent(id, any -> new Rival());
     }
 
     private boolean outranks(NodeId id) {
