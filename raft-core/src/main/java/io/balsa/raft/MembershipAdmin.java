@@ -48,7 +48,7 @@ public interface MembershipAdmin {
     /** Removes a server. If it is the leader itself, it steps down once that is committed. */
     CompletableFuture<Membership> remove(long id);
 
-    /** Atomically replaces a member with a new voter, once that voter has caught up. */
+    /** Atomically replaces a member with a new voter, once that voter has caught up. The new voter gets the member's priority. */
     CompletableFuture<Membership> replace(long oldId, long newId, String address);
 
     /** Changes a member's address. */

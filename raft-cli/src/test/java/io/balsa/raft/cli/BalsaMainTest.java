@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cluster.Member;
 import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.fixtures.Threads;
@@ -78,6 +79,29 @@ class BalsaMainTest {
         assertThat(admin(4, "upgrade", "--application", 2).out()).contains("application level 2");
         assertThat(admin(follower, "transfer", 4).out()).startsWith("node 4 leads");
         assertThat(admin(4, "snapshot").out()).contains(", on " + cluster.url(4));
+    }
+
+    @Test
+    @DisplayName("passes a replaced member's priority on, unless its successor has one")
+    void passesPrioritiesOn() throws Exception {
+        cluster.start(1, 1);
+        cluster.increment();
+        admin(1, "prioritize", 1, 10);
+        cluster.start(2, 1);
+        admin(1, "add", 2, CounterCluster.peer(2), "--learner");
+        admin(1, "prioritize", 2, 20);
+        await().untilAsserted(() -> assertThat(admin(1, "doctor").both())
+                .contains("node 2 has the highest priority, 20, but is only a learner"));
+
+        assertThat(admin(1, "replace", 1, 2, CounterCluster.peer(2)).out()).contains("voter  priority 20");
+        cluster.start(3, 2);
+        assertThat(admin(2, "replace", 2, 3, CounterCluster.peer(3)).out())
+                .contains(CounterCluster.peer(3) + "  voter  priority 20");
+
+        cluster.start(4, 3);
+        await().until(() -> cluster.leader().identity().node().value() == 3);
+        var replaced = cluster.leader().membership().replace(3, 4, CounterCluster.peer(4));
+        assertThat(replaced.join().members().values()).singleElement().returns(20, Member::priority);
     }
 
     @Tag("long")

@@ -64,7 +64,11 @@ record NodeMembership(
 
     @Override
     public CompletableFuture<Membership> replace(long oldId, long newId, String address) {
-        return change(MembershipChange.begin().remove(NodeId.of(oldId)).addVoter(Member.of(newId, address)));
+        NodeId old = NodeId.of(oldId);
+        Member successor = Member.of(newId, address);
+        check.accept(List.of(successor));
+        return changes.apply(AdminRequest.Change.once(membership ->
+                MembershipChange.begin().remove(old).addVoter(successor.withPriority(membership.priorityOf(old)))));
     }
 
     @Override

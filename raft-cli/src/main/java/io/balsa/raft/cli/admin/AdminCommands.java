@@ -87,12 +87,14 @@ public final class AdminCommands {
                             ? "done; the members are"
                             : "already done, so nothing changed; the members are");
             for (JsonNode member : answer.path("members")) {
+                int priority = member.path("priority").asInt(0);
                 lines.add(String.format(
                         Locale.ROOT,
-                        "  %s  %s  %s",
+                        "  %s  %s  %s%s",
                         member.path("id").asString(),
                         member.path("address").asString(),
-                        member.path("voter").asBoolean(false) ? "voter" : "learner"));
+                        member.path("voter").asBoolean(false) ? "voter" : "learner",
+                        priority == 0 ? "" : "  priority " + priority));
             }
             print(answer, lines);
             answer.path("warnings").forEach(warning -> warn(warning.asString()));
@@ -131,7 +133,7 @@ public final class AdminCommands {
     @Command(
             name = "replace",
             description = "Atomically replaces a member with a server that was started to join, once that has"
-                    + " caught up.")
+                    + " caught up. The new voter gets the member's priority, unless it has its own.")
     public static final class Replace extends Change {
 
         @Parameters(index = "0", paramLabel = "OLD-ID", description = "Node id of the member to remove.")

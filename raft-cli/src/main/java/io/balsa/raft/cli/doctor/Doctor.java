@@ -104,7 +104,7 @@ public final class Doctor {
     private final Set<Long> answering;
     private final GroupFindings groups;
     private final ApplyFindings apply;
-    private final LevelNotes levels;
+    private final GroupNotes groupNotes;
     private final Optional<PolicyFindings> policy;
     private final BootstrapFindings bootstrap;
 
@@ -122,7 +122,7 @@ public final class Doctor {
         this.answering = reports.stream().map(ServerReport::id).collect(Collectors.toCollection(TreeSet::new));
         this.groups = new GroupFindings(census, answering, !hosts.isEmpty());
         this.apply = new ApplyFindings(census, !hosts.isEmpty());
-        this.levels = new LevelNotes(census.groups(), !hosts.isEmpty());
+        this.groupNotes = new GroupNotes(census.groups(), !hosts.isEmpty());
         this.bootstrap = new BootstrapFindings(groups, silent, policy.isPresent());
     }
 
@@ -182,7 +182,8 @@ public final class Doctor {
     }
 
     List<String> notes() {
-        return Stream.concat(levels.notes().stream(), apply.notes().stream()).toList();
+        return Stream.concat(groupNotes.notes().stream(), apply.notes().stream())
+                .toList();
     }
 
     private Set<Long> stopped() {

@@ -230,7 +230,7 @@ public record Replica(JsonNode json) {
         return ids(member -> true);
     }
 
-    int priorityOf(long id) {
+    public int priorityOf(long id) {
         return json.path("members")
                 .valueStream()
                 .filter(member -> member.path("id").asLong() == id)

@@ -150,7 +150,7 @@ class ApplyFindingsTest {
     }
 
     private static List<String> levelNotes(ObjectNode... rows) {
-        return new LevelNotes(findings(rows).census().groups(), /* hosted= */ false).notes();
+        return new GroupNotes(findings(rows).census().groups(), /* hosted= */ false).notes();
     }
 
     private static ObjectNode current(ObjectNode row) {

@@ -84,11 +84,14 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
             NodeId old = NodeId.of(added.replaces().getAsLong());
             RaftStatus status = node.status();
             Optional<Response> refusal = advice().filter(any -> added.voter() && status.isLeader() && ifIndex.isEmpty())
-                    .flatMap(advice -> advice.refuseReplacement(status.membership(), old, member.id()));
+                    .flatMap(advice -> advice.refuseReplacement(status.membership(), old, NodeId.of(added.id())));
             if (refusal.isPresent()) {
                 return refusal.get();
             }
             change = change.remove(old);
+            // A repeated request finds the priority that the first one gave to the learner, so both ask for the same.
+            int own = status.membership().priorityOf(member.id());
+            member = member.withPriority(own == 0 ? status.membership().priorityOf(old) : own);
         }
         change = added.voter() ? change.addVoter(member) : change.addLearner(member);
         return change(conditional(change, ifIndex));

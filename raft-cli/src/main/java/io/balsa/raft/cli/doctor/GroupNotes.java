@@ -12,11 +12,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What an operator should know about feature levels and rollbacks, although nothing is wrong. */
-record LevelNotes(Collection<GroupView> groups, boolean hosted) {
+/** What an operator should know about feature levels, rollbacks and priorities, although nothing is wrong. */
+record GroupNotes(Collection<GroupView> groups, boolean hosted) {
 
     List<String> notes() {
-        return Stream.of(differentLevels(), firstOf(this::rollbackEnd), firstOf(this::possibleUpgrade))
+        return Stream.of(
+                        differentLevels(),
+                        firstOf(this::rollbackEnd),
+                        firstOf(this::possibleUpgrade),
+                        firstOf(GroupNotes::preferredLearner))
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -43,6 +47,20 @@ record LevelNotes(Collection<GroupView> groups, boolean hosted) {
         return notes.stream()
                 .findFirst()
                 .map(first -> first + (notes.size() > 1 ? " (" + notes.size() + " groups are affected)" : ""));
+    }
+
+    /** A voter that has lost its disk gets its vote back by itself. */
+    private static Optional<String> preferredLearner(GroupView group) {
+        Replica replica = group.current();
+        int highest =
+                replica.memberIds().stream().mapToInt(replica::priorityOf).max().orElse(0);
+        return replica.memberIds().stream()
+                .filter(id -> highest > 0 && replica.priorityOf(id) == highest)
+                .filter(id -> !replica.hasVoter(id) && !replica.recovering().contains(id))
+                .findFirst()
+                .map(id -> "node " + id + " has the highest priority, " + highest
+                        + ", but is only a learner and cannot lead; 'promote' it, or"
+                        + " lower its priority with 'prioritize'");
     }
 
     private Optional<String> rollbackEnd(GroupView group) {
