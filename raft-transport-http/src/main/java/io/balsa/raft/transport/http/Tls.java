@@ -66,7 +66,8 @@ public final class Tls {
 
     /**
      * Uses a PKCS #12 file from keytool or openssl that holds one private key and its certificate chain. The trusted
-     * CAs are the file's trusted certificates, plus the last certificate of the chain if it is a CA.
+     * CAs are the file's trusted certificates, plus the last certificate of the chain if it is a CA. Add a second CA with
+     * {@code keytool -importcert}, because Java ignores one that {@code openssl pkcs12 -certfile} adds.
      */
     public static Tls pkcs12(Path keyStore, String password) {
         return of(new KeyStoreCredentials(keyStore, password));

@@ -1,9 +1,9 @@
 package io.balsa.raft.transport.http.tls;
 
+import io.balsa.raft.transport.http.credential.Authorities;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
@@ -17,8 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -28,7 +26,11 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param path the node's certificate and its issuers, including the root CA if that is known
  */
 record Credentials(
-        PrivateKey key, List<X509Certificate> chain, List<X509Certificate> path, CertificateVerifier verifier) {
+        PrivateKey key,
+        List<X509Certificate> chain,
+        List<X509Certificate> path,
+        Authorities authorities,
+        CertificateVerifier verifier) {
 
     /**
      * Finds the certificate for the key, and orders the chain from that certificate towards the root CA.
@@ -51,7 +53,9 @@ record Credentials(
                             .toList();
                     List<X509Certificate> known =
                             Stream.concat(chain.stream(), authorities.stream()).toList();
-                    return new Credentials(key, ordered, pathOf(leaf, known), verifierFor(authorities));
+                    Authorities trusted = new Authorities(List.copyOf(authorities));
+                    return new Credentials(
+                            key, ordered, pathOf(leaf, known), trusted, new PkixVerifier(trusted.trustManager()));
                 }
             }
             throw new IOException(
@@ -105,24 +109,6 @@ record Credentials(
         } catch (InvalidKeyException | SignatureException e) {
             return false; // the keys differ in algorithm or size
         }
-    }
-
-    private static CertificateVerifier verifierFor(Collection<X509Certificate> authorities)
-            throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        int number = 0;
-        for (X509Certificate authority : authorities) {
-            store.setCertificateEntry("authority-" + number++, authority);
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        factory.init(store);
-        for (TrustManager candidate : factory.getTrustManagers()) {
-            if (candidate instanceof X509ExtendedTrustManager delegate) {
-                return new PkixVerifier(delegate);
-            }
-        }
-        throw new GeneralSecurityException("this JDK has no X.509 trust manager");
     }
 
     /** The JDK's standard checks: a valid path to a trusted CA and, for a server, the host name that was dialled. */

@@ -26,6 +26,7 @@ final class RenewingCredentials implements Supplier<Credentials> {
         this.source = source;
         intervalNanos = interval.toNanos();
         current = load();
+        current.authorities().log(source.files());
     }
 
     @Override
@@ -33,7 +34,11 @@ final class RenewingCredentials implements Supplier<Credentials> {
         if (System.nanoTime() - loadedNanos >= intervalNanos) {
             loadedNanos = System.nanoTime();
             try {
+                Credentials previous = current;
                 current = load();
+                if (!current.authorities().equals(previous.authorities())) {
+                    current.authorities().log(source.files());
+                }
                 lastLoadFailed = false;
                 lastingFailure = Optional.empty();
             } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.http.tls;
 
+import io.balsa.raft.transport.http.credential.Authorities;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +56,11 @@ public record SharedSecret(Path file) implements CredentialSource {
                             proof(secrets.get(0), pair.getPublic()), name, Instant.EPOCH, NEVER, pair.getPublic())
                     .signedBy(name, pair.getPrivate());
             return new Credentials(
-                    pair.getPrivate(), List.of(certificate), List.of(certificate), new SecretVerifier(secrets));
+                    pair.getPrivate(),
+                    List.of(certificate),
+                    List.of(certificate),
+                    new Authorities(List.of()),
+                    new SecretVerifier(secrets));
         } catch (GeneralSecurityException e) {
             throw new IOException("this JDK cannot generate keys for a shared secret: " + e.getMessage(), e);
         }

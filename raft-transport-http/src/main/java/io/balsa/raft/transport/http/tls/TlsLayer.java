@@ -104,6 +104,7 @@ public final class TlsLayer {
         }
         credentials = loaded;
         loadedDigest = digest;
+        loaded.authorities().log(source.get().files());
         return true;
     }
 

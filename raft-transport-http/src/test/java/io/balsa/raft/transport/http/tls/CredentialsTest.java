@@ -13,10 +13,12 @@ import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.transport.http.Server;
 import io.balsa.raft.transport.http.TestAuthority;
 import io.balsa.raft.transport.http.Tls;
+import io.balsa.raft.transport.http.credential.PemFile;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -208,6 +210,84 @@ class CredentialsTest {
             monitor.check();
 
             assertThat(log.containing("certificate")).singleElement().asString().contains(warning);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"X509 CERTIFICATE", "X.509 CERTIFICATE", "TRUSTED CERTIFICATE", "certificate"})
+    @DisplayName("may label a certificate in any way that the JDK accepts")
+    void mayHaveOtherLabels(String label) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("both"),
+                Files.readString(issued.certificateFile())
+                        + Files.readString(authority.file()).replace("CERTIFICATE", label));
+
+        assertThat(PemFile.read(file).certificates()).hasSize(2);
+    }
+
+    @Test
+    @DisplayName("may have a certificate that is commented out, which does not count")
+    void mayHaveCommentedBlocks() throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("both"),
+                Files.readString(issued.certificateFile())
+                        + Files.readString(authority.file()).replaceAll("(?m)^", "# "));
+
+        assertThat(PemFile.read(file).certificates()).containsExactly(issued.certificate());
+    }
+
+    @Test
+    @DisplayName("may concatenate PEM and DER in either order")
+    void mayMixEncodings() throws GeneralSecurityException, IOException {
+        byte[] pem = Files.readAllBytes(authority.file());
+        byte[] der = issued.certificate().getEncoded();
+
+        Path pemFirst = Files.write(Files.write(directory.resolve("a"), pem), der, StandardOpenOption.APPEND);
+        Path derFirst = Files.write(Files.write(directory.resolve("b"), der), pem, StandardOpenOption.APPEND);
+
+        assertThat(PemFile.read(pemFirst).certificates()).hasSize(2);
+        assertThat(PemFile.read(derFirst).certificates()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\n", "\r\n  "})
+    @DisplayName("are refused while a second certificate is half written")
+    void mustBeComplete(String separator) throws IOException {
+        String whole = Files.readString(authority.file()).strip();
+        Path file = Files.writeString(directory.resolve("half"), whole + separator + whole.substring(0, 100));
+
+        assertThatThrownBy(() -> PemFile.read(file)).hasMessageContaining("incomplete or malformed PEM block");
+    }
+
+    @Test
+    @DisplayName("have their trusted CAs logged by the transport")
+    void logsTheAuthorities() throws GeneralSecurityException, IOException {
+        Tls tls = Tls.pkcs12(authority.keyStore(issued, "right"), "right");
+
+        try (CapturedLog log = new CapturedLog()) {
+            load(tls);
+
+            assertThat(log.containing("the trusted CAs are CN=authority until")).hasSize(1);
+        }
+    }
+
+    @Test
+    @DisplayName("have their trusted CAs logged again only if a reload changes them")
+    void logsChangedAuthorities() throws GeneralSecurityException, IOException {
+        TestAuthority next = new TestAuthority("next", directory);
+        PemCredentials source = new PemCredentials(issued.certificateFile(), issued.keyFile(), authority.file());
+
+        try (CapturedLog log = new CapturedLog()) {
+            RenewingCredentials credentials = new RenewingCredentials(source, Duration.ZERO);
+            assertThat(credentials.checkRenewal()).isEmpty();
+            Files.write(authority.file(), Files.readAllBytes(next.file()), StandardOpenOption.APPEND);
+            assertThat(credentials.checkRenewal()).isEmpty();
+
+            assertThat(log.containing("the trusted CAs"))
+                    .hasSize(2)
+                    .last()
+                    .asString()
+                    .contains("CN=authority", "CN=next");
         }
     }
 
