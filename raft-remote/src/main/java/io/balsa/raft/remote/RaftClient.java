@@ -186,13 +186,14 @@ public final class RaftClient implements AutoCloseable {
             return tls(ClientTls.contextOf(certificates));
         }
 
-        /** The bearer token to send. */
+        /** The bearer token to send. Trailing white space, such as the newline of a file, is ignored. */
         public Builder token(String value) {
-            if (!value.matches("[!-~]+")) {
+            String word = value.stripTrailing();
+            if (!word.matches("[!-~]+")) {
                 throw new IllegalArgumentException(
                         "a token must consist of printable ASCII characters, without spaces");
             }
-            token = Optional.of(value);
+            token = Optional.of(word);
             return this;
         }
 

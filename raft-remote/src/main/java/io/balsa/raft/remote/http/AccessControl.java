@@ -257,14 +257,16 @@ public final class AccessControl {
          * Grants rights to a token.
          *
          * @param name identifies the caller in messages and to the {@link Rule}; several tokens may share it
-         * @param token a random string of 16 to 1,024 printable ASCII characters, without spaces
+         * @param token a random string of 16 to 1,024 printable ASCII characters, without spaces. Trailing white space, such as the
+         *     newline of a file, is ignored.
          */
         public Builder token(String name, String token, Set<Right> rights) {
-            if (!TOKEN.matcher(token).matches()) {
+            String word = token.stripTrailing();
+            if (!TOKEN.matcher(word).matches()) {
                 throw new IllegalArgumentException(
                         "a token must have 16 to 1024 printable ASCII characters and no spaces");
             }
-            return grant(tokens, digest(token), name, rights);
+            return grant(tokens, digest(word), name, rights);
         }
 
         /**
