@@ -2,6 +2,7 @@ package io.balsa.raft.cli.admin;
 
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Hints;
 import io.balsa.raft.cli.common.LevelText;
 import io.balsa.raft.cli.common.PolicyReport;
 import io.balsa.raft.cli.common.Printer;
@@ -75,7 +76,14 @@ public final class StatusCommand extends Subcommand {
                 policy.pendingLines().forEach(line -> out.println("  " + line));
             });
         }
+        if (!survey.reports().isEmpty() && survey.reports().stream().allMatch(StatusCommand::isUnstarted)) {
+            warn("the servers that answered are empty and know no leader; " + Hints.NO_LEADER);
+        }
         return responses.stream().allMatch(response -> response.report().isPresent()) ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private static boolean isUnstarted(JsonNode stats) {
+        return stats.path("leaderId").isNull() && stats.path("lastIndex").asLong(-1) == 0;
     }
 
     private void noteOutsiders(Survey survey) {

@@ -118,7 +118,8 @@ public final class CommandLines {
         String line = message.strip().replaceAll(":\\s*\\R\\s*", ": ").replaceAll("\\s*\\R\\s*", "; ");
         PrintWriter err = command.getErr();
         err.println(command.getColorScheme()
-                .errorText(command.getCommandSpec().root().name() + ": " + ShellText.escaped(line) + more));
+                .errorText(
+                        command.getCommandSpec().root().name() + ": " + ShellText.escaped(Hints.addedTo(line)) + more));
         err.flush();
     }
 }

@@ -72,7 +72,7 @@ public final class Survey {
             if (e.status() == 404 || e.status() == 410) {
                 notFound.add(server);
             }
-            return new Response(server, Optional.empty(), String.valueOf(e.getMessage()));
+            return new Response(server, Optional.empty(), Hints.addedTo(String.valueOf(e.getMessage())));
         }
     }
 
