@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ValueFormat;
 import io.balsa.raft.typed.Codec;
@@ -164,6 +165,36 @@ final class AddedFieldTest {
         Old restored = inRestore(() -> codec.decode("{\"legacy\":null}".getBytes(UTF_8)));
 
         assertThat(restored.name).isEqualTo("legacy");
+    }
+
+    record Stock(String item) {}
+
+    record CountedStock(String item, int count) {}
+
+    @Test
+    void aRestoreAdvisesOptionalForAnAddedPrimitive() {
+        var upgraded = new Machine<>(new CountedStock("", 0), JacksonCodec.of(CountedStock.class));
+
+        assertThatThrownBy(() -> upgraded.restore(snapshotOf(new Stock("nut"), JacksonCodec.of(Stock.class))))
+                .hasMessageContainingAll("[\"count\"]", "declare it as Optional")
+                .hasMessageNotContaining("FAIL_ON_NULL_FOR_PRIMITIVES");
+    }
+
+    @Test
+    void aCommandKeepsItsErrorForAnAddedPrimitiveAndTheLogHasTheAdvice() {
+        byte[] stored = JacksonCodec.canonical(Stock.class).encode(new Stock("nut"));
+        Codec<CountedStock> codec = JacksonCodec.canonical(CountedStock.class);
+
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
+            assertThatThrownBy(() -> inCommand(() -> codec.decode(stored)))
+                    .hasMessageContaining("FAIL_ON_NULL_FOR_PRIMITIVES")
+                    .hasMessageNotContaining("Optional");
+            assertThatThrownBy(() -> inCommand(() -> inRestore(() -> codec.decode(stored))))
+                    .hasMessageContaining("FAIL_ON_NULL_FOR_PRIMITIVES")
+                    .hasMessageNotContaining("Optional");
+
+            assertThat(log.containing("declare it as Optional")).hasSize(1);
+        }
     }
 
     /** In the template, {@code #} marks a place before a property, and {@code %} one after the last. */
