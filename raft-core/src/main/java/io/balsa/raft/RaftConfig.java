@@ -273,7 +273,7 @@ public final class RaftConfig {
         return set.resultsVersion;
     }
 
-    /** All settings by their names, in the order of {@link #toString}. */
+    /** All settings by their names, in the order of {@link #toString}. Snapshot settings that adapt appear as {@code unset}. */
     public Map<String, String> toMap() {
         return set.toMap();
     }

@@ -142,11 +142,18 @@ public final class SnapshotConfig {
         return compress;
     }
 
+    /** Shows a setting that adapts as {@code unset}, because no value that you could set behaves like its default. */
     @Override
     public String toString() {
-        return "SnapshotConfig[everyEntries=" + everyEntries + ", everyBytes=" + everyBytes + ", trailingEntries="
-                + trailingEntries + ", pieceBytes=" + chunkBytes + ", bytesPerSecond=" + bytesPerSecond + ", compress="
-                + compress + ", minLogPercent=" + minLogPercent + "]";
+        return "SnapshotConfig[" + adaptive("everyEntries", everyEntries) + ", " + adaptive("everyBytes", everyBytes)
+                + ", "
+                + adaptive("trailingEntries", trailingEntries) + ", pieceBytes=" + chunkBytes + ", bytesPerSecond="
+                + bytesPerSecond + ", compress="
+                + compress + ", " + adaptive("minLogPercent", minLogPercent) + "]";
+    }
+
+    private String adaptive(String setting, long value) {
+        return setting + "=" + (explicitSettings.contains(setting) ? Long.toString(value) : "unset");
     }
 
     /** Collects settings, each documented at its accessor. Not thread-safe. */

@@ -32,12 +32,29 @@ class RaftConfigTest {
                                 + " pipelining=PipelineConfig[maxMessages=256, maxEntries=1000000],"
                                 + " maxInflightBytes=16777216, maxPendingBytes=67108864, maxQueueDelay=PT0S, maxPendingReads=65536,"
                                 + " maxInboxBytes=67108864, logCacheBytes=16777216, memoryBudget=352321536, idleStrategy=PARK,"
-                                + " snapshots=SnapshotConfig[everyEntries=100000, everyBytes=67108864,"
-                                + " trailingEntries=10000, pieceBytes=1048576, bytesPerSecond=67108864, compress=false, minLogPercent=100],"
+                                + " snapshots=SnapshotConfig[everyEntries=unset, everyBytes=unset,"
+                                + " trailingEntries=unset, pieceBytes=1048576, bytesPerSecond=67108864, compress=false, minLogPercent=unset],"
                                 + " leaseReads=false, maxClockDrift=0.1, maxSyncDelay=PT5S, silenceThreshold=PT5S,"
                                 + " catchUpTimeout=PT5M, transferOnClose=false, transferWhenSlow=true,"
                                 + " transferToPreferred=false, forwardProposals=false,"
                                 + " divergenceInterval=1024, resultsVersion=0]");
+    }
+
+    @Test
+    @DisplayName("show the number of an adaptive snapshot setting if it was set, even to its nominal default")
+    void explicitDefaults() {
+        SnapshotConfig defaults = SnapshotConfig.defaults();
+
+        SnapshotConfig set = SnapshotConfig.builder()
+                .everyEntries(defaults.everyEntries())
+                .everyBytes(defaults.everyBytes())
+                .trailingEntries(defaults.trailingEntries())
+                .minLogPercent(defaults.minLogPercent())
+                .build();
+
+        assertThat(RaftConfig.builder().snapshots(set).build().toMap().get("snapshots"))
+                .contains(
+                        "everyEntries=100000,", "everyBytes=67108864,", "trailingEntries=10000,", "minLogPercent=100]");
     }
 
     private static RaftConfig onALargeHeap() {
@@ -255,7 +272,7 @@ class RaftConfigTest {
                         + " maxInflightBytes=2004, maxPendingBytes=2005, maxQueueDelay=PT0.7S, maxPendingReads=2006,"
                         + " maxInboxBytes=9000000, logCacheBytes=2007, memoryBudget=9000001, idleStrategy=SPIN,"
                         + " snapshots=SnapshotConfig[everyEntries=3001, everyBytes=3002, trailingEntries=3003,"
-                        + " pieceBytes=3004, bytesPerSecond=3005, compress=true, minLogPercent=100], leaseReads=false,"
+                        + " pieceBytes=3004, bytesPerSecond=3005, compress=true, minLogPercent=unset], leaseReads=false,"
                         + " maxClockDrift=0.2, maxSyncDelay=PT4.001S, silenceThreshold=PT4.002S,"
                         + " catchUpTimeout=PT4.003S, transferOnClose=true, transferWhenSlow=false,"
                         + " transferToPreferred=true, forwardProposals=true,"
