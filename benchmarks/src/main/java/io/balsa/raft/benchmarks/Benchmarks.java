@@ -23,7 +23,13 @@ import io.balsa.raft.benchmarks.support.Numbers;
 import io.balsa.raft.benchmarks.transport.TransportBenchmark;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.PatternSyntaxException;
+import org.openjdk.jmh.runner.BenchmarkList;
+import org.openjdk.jmh.runner.format.OutputFormat;
+import org.openjdk.jmh.runner.format.OutputFormatFactory;
+import org.openjdk.jmh.runner.options.VerboseMode;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -58,7 +64,10 @@ import picocli.CommandLine.Spec;
             TransportBenchmark.class,
             PageCommand.class
         },
-        footer = "  jmh        Microbenchmarks; takes JMH's arguments, such as -h.")
+        footer = {
+            "  jmh        Microbenchmarks; takes JMH's arguments, such as -h.",
+            "             Optional before a benchmark's name or another option, such as -l."
+        })
 public final class Benchmarks implements Runnable {
 
     @Spec
@@ -69,11 +78,41 @@ public final class Benchmarks implements Runnable {
 
     /** Runs what the first argument names, and ends the process. */
     public static void main(String[] args) throws IOException {
-        if (args.length > 0 && args[0].equals("jmh")) {
-            org.openjdk.jmh.Main.main(Arrays.copyOfRange(args, 1, args.length));
+        Optional<List<String>> forJmh = jmhArguments(List.of(args));
+        if (forJmh.isPresent()) {
+            org.openjdk.jmh.Main.main(forJmh.get().toArray(String[]::new));
             return;
         }
         System.exit(commandLine().execute(args));
+    }
+
+    /** The arguments for JMH, if the first is {@code jmh}, an option other than help, or a pattern of microbenchmarks that is no command. */
+    static Optional<List<String>> jmhArguments(List<String> args) {
+        if (args.isEmpty()) {
+            return Optional.empty();
+        }
+        String first = args.get(0);
+        boolean named = first.equals("jmh");
+        CommandSpec own = commandLine().getCommandSpec();
+        boolean isOwn = own.subcommands().containsKey(first) || own.optionsMap().containsKey(first);
+        return named || (!isOwn && (first.startsWith("-") || matchesMicrobenchmark(first)))
+                ? Optional.of(args.stream()
+                        .skip(named ? 1 : 0)
+                        .map(word -> word.equals("--help") ? "-h" : word)
+                        .toList())
+                : Optional.empty();
+    }
+
+    /** A mistyped command matches none, and so gets picocli's suggestions. */
+    private static boolean matchesMicrobenchmark(String pattern) {
+        try {
+            OutputFormat silent = OutputFormatFactory.createFormatInstance(System.err, VerboseMode.SILENT);
+            return !BenchmarkList.defaultList()
+                    .find(silent, List.of(pattern), List.of())
+                    .isEmpty();
+        } catch (PatternSyntaxException e) {
+            return false;
+        }
     }
 
     /** The whole command line: for {@link #main} and for tests. */
