@@ -352,10 +352,11 @@ public final class AdminClient {
 
         /** A bearer token. It is sent only over TLS or to loopback, unless {@link #plaintext} is set. */
         public Builder token(String value) {
-            if (!value.matches("[!-~]+")) {
+            String word = value.stripTrailing(); // a token that was read from a file ends in a newline
+            if (!word.matches("[!-~]+")) {
                 throw new IllegalArgumentException("a token must be one word of printable ASCII characters");
             }
-            token = Optional.of(value);
+            token = Optional.of(word);
             return this;
         }
 
