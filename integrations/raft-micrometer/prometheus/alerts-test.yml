@@ -395,3 +395,121 @@ tests:
         eval_time: 40m
         exp_samples:
           - {labels: '{alertname="RaftRefuses", instance="a"}', value: 1}
+
+  - name: a crash loop beside a leader is a warning, even if no scrape fails or no value falls
+    interval: 30s
+    input_series:
+      - {series: 'up{job="ledger", instance="a"}', values: 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0}
+      - {series: 'raft_uptime_seconds{job="ledger", instance="a"}', values: 10 stale 10 stale 10 stale 10 stale 10 stale 10 stale 10 stale 10 stale}
+      - {series: 'raft_has_leader{job="ledger", instance="a"}', values: 0 stale 0 stale 0 stale 0 stale 0 stale 0 stale 0 stale 0 stale}
+      - {series: 'raft_has_leader{job="ledger", instance="b"}', values: 1x15}
+      - {series: 'up{job="shop", instance="c"}', values: 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0}
+      - {series: 'raft_host_groups{job="shop", instance="c"}', values: 3 stale 3 stale 3 stale 3 stale 3 stale 3 stale 3 stale 3 stale}
+      - {series: 'raft_host_problem{job="shop", instance="c", kind="no_leader"}', values: 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale}
+      - {series: 'up{job="shop", instance="d"}', values: 1x15}
+      - {series: 'raft_host_groups{job="shop", instance="d"}', values: 3x15}
+      - {series: 'raft_host_sync_duration_seconds_count{job="shop", instance="d"}', values: 5 900 5 900 5 900 5 900 5 900 5 900 5 900 5 900}
+      - {series: 'raft_host_problem{job="shop", instance="d", kind="no_leader"}', values: 0x15}
+      - {series: 'raft_uptime_seconds{job="ledger", instance="b"}', values: 9000+30x15}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 450s
+        exp_samples:
+          - {labels: '{alertname="RaftRestartsOften", instance="a"}', value: 1}
+          - {labels: '{alertname="RaftRestartsOften", instance="c"}', value: 1}
+          - {labels: '{alertname="RaftRestartsOften", instance="d"}', value: 1}
+
+  - name: a crash loop is critical if the cluster has a leader only now and then, whatever other jobs have
+    interval: 30s
+    input_series:
+      - {series: 'up{job="ledger", instance="a"}', values: 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0}
+      - {series: 'raft_uptime_seconds{job="ledger", instance="a"}', values: 5 35 stale 5 35 stale 5 35 stale 5 35 stale 5 35 stale 5 35 stale 5 35 stale 5 35 stale}
+      - {series: 'raft_has_leader{job="ledger", instance="a"}', values: 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale}
+      - {series: 'up{job="shop", instance="b"}', values: 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0}
+      - {series: 'raft_host_groups{job="shop", instance="b"}', values: 3 3 stale 3 3 stale 3 3 stale 3 3 stale 3 3 stale 3 3 stale 3 3 stale 3 3 stale}
+      - {series: 'raft_host_problem{job="shop", instance="b", kind="no_leader"}', values: 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale}
+      - {series: 'raft_has_leader{job="other", instance="c"}', values: 1x23}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="RaftRestartsOften", instance="a"}', value: 1}
+          - {labels: '{alertname="RaftRestartsOften", instance="b"}', value: 1}
+          - {labels: '{alertname="RaftNoLeader", instance="a"}', value: 1}
+          - {labels: '{alertname="RaftNoLeader", instance="b"}', value: 1}
+
+  - name: failed scrapes are no restarts of a process that keeps running, or of another application
+    interval: 30s
+    input_series:
+      - {series: 'up{job="ledger", instance="a"}', values: 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0}
+      - {series: 'raft_uptime_seconds{job="ledger", instance="a"}', values: 9000 stale 9060 stale 9120 stale 9180 stale 9240 stale 9300 stale 9360 stale 9420 stale}
+      - {series: 'up{job="ledger", instance="webshop"}', values: 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0}
+      - {series: 'up{job="shop", instance="b"}', values: 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0}
+      - {series: 'raft_host_groups{job="shop", instance="b"}', values: 3 stale 3 stale 3 stale 3 stale 3 stale 3 stale 3 stale 3 stale}
+      - {series: 'raft_host_sync_duration_seconds_count{job="shop", instance="b"}', values: 1 stale 2 stale 3 stale 4 stale 5 stale 6 stale 7 stale 8 stale}
+      - {series: 'up{job="shop", instance="restarted-once"}', values: 1x2 0 1x2 0 1x2 0 1x2 0}
+      - {series: 'raft_host_groups{job="shop", instance="restarted-once"}', values: 3x2 stale 3x2 stale 3x2 stale 3x2 stale}
+      - {series: 'raft_host_sync_duration_seconds_count{job="shop", instance="restarted-once"}', values: 90x2 stale 1x2 stale 2x2 stale 3x2 stale}
+      - {series: 'up{job="ledger", instance="restarted-once"}', values: 1x2 0 1x2 0 1x2 0 1x2 0}
+      - {series: 'raft_uptime_seconds{job="ledger", instance="restarted-once"}', values: 9000+30x2 stale 5+30x2 stale 125+30x2 stale 245+30x2 stale}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 450s
+        exp_samples: []
+
+  - name: a failed scrape does not restart the wait for a lasting problem
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ledger", instance="a"}', values: 1x2 0 1x2 0 1x2 0 1x2 0 1x2 0 1x2 0 1x2 0}
+      - {series: 'raft_problem{job="ledger", instance="a", kind="duplicate_id"}', values: 1x2 stale 1x2 stale 1x2 stale 1x2 stale 1x2 stale 1x2 stale 1x2 stale}
+      - {series: 'raft_apply_lag_seconds{job="ledger", instance="a"}', values: 6x2 stale 6x2 stale 6x2 stale 6x2 stale 6x2 stale 6x2 stale 6x2 stale}
+      - {series: 'raft_entries_to_apply{job="ledger", instance="a"}', values: 20000x2 stale 20000x2 stale 20000x2 stale 20000x2 stale 20000x2 stale 20000x2 stale 20000x2 stale}
+      - {series: 'raft_applied_entries_total{job="ledger", instance="a"}', values: 7x2 stale 7x2 stale 7x2 stale 7x2 stale 7x2 stale 7x2 stale 7x2 stale}
+      - {series: 'up{job="shop", instance="b"}', values: 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0}
+      - {series: 'raft_host_problem{job="shop", instance="b", kind="stopped"}', values: 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale}
+      - {series: 'raft_host_problem{job="shop", instance="b", kind="peer_silent"}', values: 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 27m
+        exp_samples:
+          - {labels: '{alertname="RaftProblem", instance="a"}', value: 1}
+          - {labels: '{alertname="RaftApplyLagHigh", instance="a"}', value: 1}
+          - {labels: '{alertname="RaftStateMachineLags", instance="a"}', value: 1}
+          - {labels: '{alertname="RaftStopped", instance="b"}', value: 1}
+          - {labels: '{alertname="RaftHostProblem", instance="b"}', value: 1}
+
+  - name: a restart that is scraped while it stops and while it starts raises nothing, and neither does a removal
+    interval: 1m
+    input_series:
+      - {series: 'up{job="shop", instance="a"}', values: 1x10 0x2 1x16}
+      - {series: 'raft_host_groups{job="shop", instance="a"}', values: 3x10 stale _x2 3x16}
+      - {series: 'raft_host_sync_duration_seconds_count{job="shop", instance="a"}', values: 900+9x10 stale _x2 0+9x16}
+      - {series: 'raft_host_problem{job="shop", instance="a", kind="stopped"}', values: 0x9 1 stale _x2 1 0x15}
+      - {series: 'up{job="shop", instance="b"}', values: 1x30}
+      - {series: 'raft_host_groups{job="shop", instance="b"}', values: 3x30}
+      - {series: 'up{job="shop", instance="c"}', values: 1 stale}
+      - {series: 'raft_host_groups{job="shop", instance="c"}', values: 3 stale}
+      - {series: 'raft_host_problem{job="shop", instance="c", kind="stopped"}', values: 1 stale}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 30m
+        exp_samples: []
+
+  # Evaluating a whole day takes too long, so the case begins when only the earlier alerts are left.
+  - name: what is down for more than a day keeps its alert until its target is removed
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ledger", instance="a"}', values: 0x10}
+      - {series: 'ALERTS{job="ledger", instance="a", alertname="RaftServerDown"}', values: 1 stale}
+      - {series: 'up{job="shop", instance="b"}', values: 0x10}
+      - {series: 'ALERTS{job="shop", instance="b", alertname="RaftHostDown"}', values: 1 stale}
+      - {series: 'up{job="retired", instance="c"}', values: 0x7 stale}
+      - {series: 'ALERTS{job="retired", instance="c", alertname="RaftServerDown"}', values: 1 stale}
+    promql_expr_test:
+      - expr: group by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="RaftServerDown", job="ledger"}', value: 1}
+          - {labels: '{alertname="RaftClusterDown", job="ledger"}', value: 1}
+          - {labels: '{alertname="RaftHostDown", job="shop"}', value: 1}
+          - {labels: '{alertname="RaftClusterDown", job="shop"}', value: 1}

@@ -2,11 +2,18 @@
 groups:
   - name: raft
     rules:
-      # A job or a target counts as Raft's if it has reported Raft metrics within a day. A job may hold other applications too, and
-      # its targets may vanish or change their addresses.
+      # The current problems of nodes and hosts. A failed scrape ends a target's series, which would restart every "for". So a problem
+      # lasts through failed scrapes if every scrape that succeeded within 5 minutes showed it. That leaves out the moments around a restart.
+      - record: raft:problem
+        expr: |
+          raft_problem == 1 or raft_host_problem == 1
+          or ((min_over_time(raft_problem[5m]) == 1 or min_over_time(raft_host_problem[5m]) == 1) and on (job, instance) up == 0)
+      # A job or a target counts as Raft's if it has reported Raft metrics within a day, or has been down since. A job may hold other
+      # applications too, and its targets may vanish or change their addresses.
       - alert: RaftClusterDown
         expr: |
-          group by (job) (last_over_time(raft_uptime_seconds[1d]) or last_over_time(raft_host_groups[1d]))
+          group by (job) (
+            last_over_time(raft_uptime_seconds[1d]) or last_over_time(raft_host_groups[1d]) or ALERTS{alertname=~"Raft(Server|Host)Down"})
           unless on (job) (raft_uptime_seconds or raft_host_groups)
         for: 1m
         labels: {severity: critical}
@@ -15,31 +22,37 @@ groups:
           runbook: docs/operating/troubleshooting.md#a-node-does-not-start
       # Per node, so that one cluster's leader cannot hide another cluster's outage. A replica that waits to be added has no leader either.
       # A host of an earlier release does not count such replicas, and is taken to have one if it reports their problem.
+      # A process in a crash loop never reports for long enough, so it counts if its job had no leader for half of the last 5 minutes.
       - alert: RaftNoLeader
         expr: |
           (raft_has_leader == 0 unless ignoring (kind) raft_problem{kind=~"stopped|no_member|awaits_bootstrap|awaits_members"} == 1)
           or (raft_host_problem{kind="no_leader"} == 1 unless ignoring (kind) raft_host_leaderless_groups <= (
             raft_host_joining_groups or max without (kind) (raft_host_problem{kind=~"no_member|awaits_bootstrap"})))
+          or (group without (alertname, alertstate, severity) (ALERTS{alertname="RaftRestartsOften"})
+            and on (job) avg_over_time((max by (job) (
+              raft_has_leader
+              or (1 - raft_host_problem{kind="no_leader"} unless ignoring (kind) raft_host_problem{kind="stopped"} == 1)
+              or 0 * up))[5m:]) <= 0.5)
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The node, or a group on the host, knows no leader.
+          summary: The node, or a group on the host, knows no leader, or the process keeps restarting while its cluster has none.
           runbook: docs/operating/troubleshooting.md#there-is-no-leader
       - alert: RaftStopped
-        expr: raft_problem{kind="stopped"} == 1 or raft_host_problem{kind="stopped"} == 1
+        expr: raft:problem{kind="stopped"}
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: The process runs, but its node or one of its groups has stopped; its health has the reason.
           runbook: docs/operating/troubleshooting.md#the-state-machine-throws
       - alert: RaftContradicted
-        expr: raft_problem{kind="contradicted"} == 1 or raft_host_problem{kind="contradicted"} == 1
+        expr: raft:problem{kind="contradicted"}
         labels: {severity: critical}
         annotations:
           summary: A leader has contradicted committed entries. Do not wipe the node.
           runbook: docs/operating/recovery.md#contradicted-node
       - alert: RaftAwaitsBootstrap
-        expr: raft_problem{kind="awaits_bootstrap"} == 1 or raft_host_problem{kind="awaits_bootstrap"} == 1
+        expr: raft:problem{kind="awaits_bootstrap"}
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -58,32 +71,40 @@ groups:
           summary: 'Results differ from index {{ $value | printf "%.0f" }} on, and no majority agrees; run balsa doctor.'
           runbook: docs/operating/application.md#replicas-differ
       - alert: RaftDiskFull
-        expr: raft_problem{kind="disk_full"} == 1 or raft_host_problem{kind="disk_full"} == 1
+        expr: raft:problem{kind="disk_full"}
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: The disk is full, so the node refuses commands.
           runbook: docs/operating/recovery.md#full-disk
-      # A restart takes less time than these two rules wait.
+      # A restart takes less time than these two rules wait. Each reads its own alert, so that it lasts until the target is up or removed.
       - alert: RaftServerDown
-        expr: up == 0 and on (job, instance) last_over_time(raft_uptime_seconds[1d])
+        expr: up == 0 and on (job, instance) (last_over_time(raft_uptime_seconds[1d]) or last_over_time(ALERTS{alertname="RaftServerDown"}[1d]))
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Prometheus cannot scrape the node.
           runbook: docs/operating/troubleshooting.md#a-node-does-not-start
       - alert: RaftHostDown
-        expr: up == 0 and on (job, instance) last_over_time(raft_host_groups[1d])
+        expr: up == 0 and on (job, instance) (last_over_time(raft_host_groups[1d]) or last_over_time(ALERTS{alertname="RaftHostDown"}[1d]))
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Prometheus cannot scrape the multi-group host.
           runbook: docs/operating/troubleshooting.md#a-node-does-not-start
+      # A host has no uptime, so its count of log writes stands in. Neither value need fall if each process is scraped only once, or if a
+      # host writes nothing. In these two cases, each run of failed scrapes counts as a restart.
       - alert: RaftRestartsOften
-        expr: resets(raft_uptime_seconds[30m]) > 3
+        expr: |
+          resets(raft_uptime_seconds[30m]) > 3 or resets(raft_host_sync_duration_seconds_count[30m]) > 3
+          or ((
+              ((last_over_time(raft_uptime_seconds[30m]) < 30 * 60 or resets(raft_host_sync_duration_seconds_count[30m]) > 0)
+                and on (job, instance) avg_over_time(up[10m]) < 0.6)
+              or (last_over_time(raft_host_groups[30m]) unless changes(raft_host_sync_duration_seconds_count[30m]) > 0))
+            and on (job, instance) changes(up[30m]) > 6)
         labels: {severity: warning}
         annotations:
-          summary: The node has restarted more than 3 times in 30 minutes.
+          summary: The node or host has restarted more than 3 times in 30 minutes.
           runbook: docs/operating/application.md#if-the-processes-exit-or-restart
       # A restart can change the leader several times, so each node that has restarted raises the limit.
       - alert: RaftLeaderChangesOften
@@ -96,21 +117,21 @@ groups:
           summary: The leader changed more than 5 times in 15 minutes, beyond 5 changes for each restarted node.
           runbook: docs/operating/troubleshooting.md#there-is-no-leader
       - alert: RaftBootstrapIncomplete
-        expr: raft_problem{kind="bootstrap_incomplete"} == 1 or raft_host_problem{kind="bootstrap_incomplete"} == 1
+        expr: raft:problem{kind="bootstrap_incomplete"}
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: An initial voter has not taken part since the bootstrap; start or remove it.
           runbook: docs/operating/bootstrap.md#automatic-bootstrap
       - alert: RaftCannotVote
-        expr: raft_problem{kind="cannot_vote"} == 1 or raft_host_problem{kind="cannot_vote"} == 1
+        expr: raft:problem{kind="cannot_vote"}
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: The node or one of its followers has lost data and has not caught up; run balsa doctor.
           runbook: docs/operating/recovery.md#corrupt-files
       - alert: RaftStoreCorrupt
-        expr: raft_problem{kind="store_corrupt"} == 1 or raft_host_problem{kind="store_corrupt"} == 1
+        expr: raft:problem{kind="store_corrupt"}
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -119,21 +140,21 @@ groups:
       - alert: RaftDiskStalls
         expr: |
           raft_oldest_write_seconds > 1 or raft_host_oldest_write_seconds > 1
-          or ignoring (kind) (raft_problem{kind="disk_stalled"} == 1 or raft_host_problem{kind="disk_stalled"} == 1)
+          or ignoring (kind) raft:problem{kind="disk_stalled"}
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: Log writes stay pending for more than a second; check the disk.
           runbook: docs/reference/health.md#problems
       - alert: RaftTaskFailing
-        expr: raft_problem{kind="task_failing"} == 1 or raft_host_problem{kind="task_failing"} == 1
+        expr: raft:problem{kind="task_failing"}
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Snapshots, certificate renewal or an event log keep failing; the node's health has the reason.
           runbook: docs/reference/health.md#failing-tasks
       - alert: RaftHeapLow
-        expr: raft_problem{kind="heap_low"} == 1 or raft_host_problem{kind="heap_low"} == 1
+        expr: raft:problem{kind="heap_low"}
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -141,31 +162,32 @@ groups:
           runbook: docs/reference/limits.md#heap
       # Versions differ during a rolling deployment.
       - alert: RaftVersionsDiffer
-        expr: raft_problem{kind="versions_differ"} == 1 or raft_host_problem{kind="versions_differ"} == 1
+        expr: raft:problem{kind="versions_differ"}
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: Members differ in their SQLite or results versions; finish the deployment or roll it back.
           runbook: docs/operating/application.md#changing-results
       # A batch job has many entries in flight, so these two rules compare the backlog with a minute's throughput.
+      # Here and below, a gauge keeps its last value for 2 minutes, so that a failed scrape does not restart the wait.
       - alert: RaftFollowerLags
         expr: |
-          raft_peer_lag_entries > 10000
-          and raft_peer_lag_entries > ignoring (peer) group_left 60 * rate(raft_committed_entries_total[5m])
+          (last_over_time(raft_peer_lag_entries[2m]) > 10000)
+          > ignoring (peer) group_left 60 * rate(raft_committed_entries_total[5m])
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: A follower is more than 10,000 entries and a minute behind.
           runbook: docs/reference/health.md#problems
       - alert: RaftStateMachineLags
-        expr: raft_entries_to_apply > 10000 and raft_entries_to_apply > 60 * rate(raft_applied_entries_total[5m])
+        expr: (last_over_time(raft_entries_to_apply[2m]) > 10000) > 60 * rate(raft_applied_entries_total[5m])
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: More than 10,000 committed entries, and more than a minute's work, are not applied.
           runbook: docs/reference/health.md#problems
       - alert: RaftApplyLagHigh
-        expr: raft_apply_lag_seconds > 2 or raft_host_apply_lag_seconds > 2
+        expr: last_over_time(raft_apply_lag_seconds[2m]) > 2 or last_over_time(raft_host_apply_lag_seconds[2m]) > 2
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -182,7 +204,7 @@ groups:
           runbook: docs/operating/troubleshooting.md#requests-fail
       # A batch job fills the queue on purpose. Only its duration tells it from a lack of capacity.
       - alert: RaftQueueDelayHigh
-        expr: raft_queue_delay_seconds > 2 or raft_host_queue_delay_seconds > 2
+        expr: last_over_time(raft_queue_delay_seconds[2m]) > 2 or last_over_time(raft_host_queue_delay_seconds[2m]) > 2
         for: 1h
         labels: {severity: warning}
         annotations:
@@ -190,7 +212,7 @@ groups:
           runbook: docs/operating/overload.md#limit-the-wait
       # A leader that sheds load keeps its queue delay short.
       - alert: RaftOverloaded
-        expr: raft_problem{kind="overloaded"} == 1 or raft_host_problem{kind="overloaded"} == 1
+        expr: raft:problem{kind="overloaded"}
         for: 1h
         labels: {severity: warning}
         annotations:
@@ -199,14 +221,18 @@ groups:
       # These two rules leave out the problems that another rule covers, and those that an operator or the membership policy intends.
       # They wait long, because some peer is silent or behind throughout a rolling restart.
       - alert: RaftProblem
-        expr: raft_problem{kind!~"no_leader|stopped|contradicted|awaits_bootstrap|disk_full|disk_stalled|diverged|replicas_differ|bootstrap_incomplete|cannot_vote|task_failing|heap_low|store_corrupt|versions_differ|overloaded|command_skipped|policy_paused|policy_pending"} == 1
+        expr: |
+          raft:problem{kind!~"no_leader|stopped|contradicted|awaits_bootstrap|disk_full|disk_stalled|diverged|replicas_differ|bootstrap_incomplete|cannot_vote|task_failing|heap_low|store_corrupt|versions_differ|overloaded|command_skipped|policy_paused|policy_pending"}
+          and last_over_time(raft_problem[5m]) == 1
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "The node reports {{ $labels.kind }}; run balsa doctor."
           runbook: docs/reference/health.md#problems
       - alert: RaftHostProblem
-        expr: raft_host_problem{kind!~"no_leader|stopped|contradicted|awaits_bootstrap|disk_full|disk_stalled|diverged|replicas_differ|bootstrap_incomplete|cannot_vote|task_failing|heap_low|store_corrupt|versions_differ|overloaded|command_skipped|policy_paused|policy_pending"} == 1
+        expr: |
+          raft:problem{kind!~"no_leader|stopped|contradicted|awaits_bootstrap|disk_full|disk_stalled|diverged|replicas_differ|bootstrap_incomplete|cannot_vote|task_failing|heap_low|store_corrupt|versions_differ|overloaded|command_skipped|policy_paused|policy_pending"}
+          and last_over_time(raft_host_problem[5m]) == 1
         for: 15m
         labels: {severity: warning}
         annotations:

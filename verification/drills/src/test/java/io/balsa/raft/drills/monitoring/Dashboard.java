@@ -18,7 +18,7 @@ final class Dashboard {
 
     private record Query(String panel, String expression, String legend) {
         String job() {
-            return expression.contains("raft_host_") ? "hosts" : "nodes";
+            return expression.contains("raft_host_") && !expression.contains("jvm_") ? "hosts" : "nodes";
         }
     }
 
@@ -32,17 +32,19 @@ final class Dashboard {
 
     /** The values that a variable offers once this job is chosen. */
     List<String> choices(String variable, String job) {
-        String query = json.path("templating")
-                .path("list")
-                .valueStream()
-                .filter(each -> each.path("name").asString().equals(variable))
-                .findFirst()
-                .orElseThrow()
-                .path("query")
-                .asString();
+        String query = variable(variable).path("query").asString();
         Matcher parts = LABEL_VALUES.matcher(query.replace("$job", job));
         assertThat(parts.matches()).as(query).isTrue();
         return prometheus.labelValues(parts.group(1), parts.group(2));
+    }
+
+    private JsonNode variable(String name) {
+        return json.path("templating")
+                .path("list")
+                .valueStream()
+                .filter(each -> each.path("name").asString().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** The queries that would draw nothing, or lack a label that their legend names. */
@@ -83,7 +85,7 @@ final class Dashboard {
     private List<Prometheus.Sample> run(Query query) {
         return prometheus.query(query.expression()
                 .replace("$job", query.job())
-                .replace("$instance", String.join("|", choices("instance", query.job())))
+                .replace("$instance", variable("instance").required("allValue").asString())
                 .replace("$__rate_interval", Prometheus.MINUTE.toSeconds() + "s"));
     }
 }
