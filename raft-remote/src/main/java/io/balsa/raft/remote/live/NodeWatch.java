@@ -1,5 +1,6 @@
 package io.balsa.raft.remote.live;
 
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.NodeId;
@@ -96,10 +97,12 @@ public final class NodeWatch implements AutoCloseable {
 
     private Map<String, Object> state(Traffic traffic) {
         RaftStatus status = node.status();
+        RaftHealth health = node.health();
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("type", "node");
         json.put("id", status.identity().node().value());
         json.put("source", "self");
+        json.put("live", health.live());
         json.put("time", millis(Instant.now()));
         json.put("role", status.role().name().toLowerCase(Locale.ROOT));
         json.put("term", status.term());
@@ -114,9 +117,7 @@ public final class NodeWatch implements AutoCloseable {
                         .toList());
         json.put(
                 "problems",
-                node.health().problems().stream()
-                        .map(problem -> problem.sentence())
-                        .toList());
+                health.problems().stream().map(problem -> problem.sentence()).toList());
         json.putAll(traffic.take());
         return json;
     }

@@ -85,7 +85,7 @@ final class PeerWatch implements AutoCloseable {
         json.put("role", member.role().name().toLowerCase(Locale.ROOT));
         member.lastContact().ifPresent(contact -> json.put("contactMillis", contact.toMillis()));
         try {
-            ask(member.id()).ifPresentOrElse(stats -> putReport(json, stats), () -> putProgress(json, member));
+            ask(member.id()).ifPresentOrElse(report -> putReport(json, report), () -> putProgress(json, member));
         } catch (HttpCallException e) {
             if (e.isAccessDenied()) {
                 needCredentials.add(member.id());
@@ -106,8 +106,8 @@ final class PeerWatch implements AutoCloseable {
                 .clientAddress(peer)
                 .filter(address -> !address.startsWith("https:") && !needCredentials.contains(peer))
                 .map(ServerUrls::parse)
-                .map(server -> client(server).status(server))
-                .filter(stats -> stats.path("id").asLong(0) == peer.value());
+                .map(server -> client(server).health(server))
+                .filter(report -> report.path("id").asLong(0) == peer.value());
     }
 
     private AdminClient client(URI server) {
@@ -121,14 +121,15 @@ final class PeerWatch implements AutoCloseable {
         return client.get();
     }
 
-    private static void putReport(Map<String, Object> json, JsonNode stats) {
+    private static void putReport(Map<String, Object> json, JsonNode report) {
         json.put("source", "asked");
-        json.put("role", stats.path("role").asString(""));
-        json.put("term", stats.path("term").asLong(0));
-        json.put("leader", stats.path("leaderId").asLong(0));
-        json.put("commit", stats.path("commitIndex").asLong(0));
-        json.put("applied", stats.path("appliedIndex").asLong(0));
-        json.put("last", stats.path("lastIndex").asLong(0));
+        json.put("live", report.path("live").asBoolean(true)); // a stopped node's endpoint still replies
+        json.put("role", report.path("role").asString(""));
+        json.put("term", report.path("term").asLong(0));
+        json.put("leader", report.path("leaderId").asLong(0));
+        json.put("commit", report.path("commitIndex").asLong(0));
+        json.put("applied", report.path("appliedIndex").asLong(0));
+        json.put("last", report.path("lastIndex").asLong(0));
     }
 
     /** Only a leader knows how much of its log a peer holds, and no node knows how much a peer has applied. */

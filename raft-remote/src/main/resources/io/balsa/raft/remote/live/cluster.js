@@ -35,12 +35,13 @@ export class Cluster {
     return [...ids].filter((id) => id === this.page.self || (members?.includes(id) ?? true)).sort((a, b) => a - b);
   }
 
-  /** running, starting, paused, killed, silent if nobody knows why, or unknown: a follower hears of the leader only. */
+  /** running, starting, paused, killed, stopped in a running process, silent if nobody knows why, or unknown: a follower hears of the leader only. */
   condition(id) {
     const told = this.demo?.servers[id]?.condition;
     if (told && told !== "running") return told;
     const node = this.nodes.get(id);
     if (!node || node.source === "silent" || performance.now() - node.at > SILENT_AFTER) return "silent";
+    if (node.live === false) return "stopped";
     if (node.source === "raft" && node.id !== this.leader) {
       return node.contactMillis === undefined ? "unknown" : node.contactMillis > SILENT_AFTER ? "silent" : "running";
     }

@@ -105,7 +105,8 @@ function judge() {
 
 /** A server knows who leads, and little of the others. */
 function judgeAsServer(self, absent) {
-  const { leader, term } = cluster.nodes.get(self) ?? {};
+  const { leader, term, problems } = cluster.nodes.get(self) ?? {};
+  if (cluster.condition(self) === "stopped") return [`Server ${self} is stopped`, problems.join("; ")];
   return [leader ? `Server ${leader} leads term ${term}` : `Server ${self} knows no leader`,
     absent.join(" ") || "All servers are active."];
 }

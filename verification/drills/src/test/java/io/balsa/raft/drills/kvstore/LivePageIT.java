@@ -9,12 +9,16 @@ import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.demo.WriteLoad;
 import io.balsa.raft.examples.kvstore.server.InProcessCluster;
+import io.balsa.raft.examples.kvstore.state.KvState;
+import io.balsa.raft.examples.kvstore.state.KvStateMachine;
 import io.balsa.raft.fixtures.ChildProcess;
 import io.balsa.raft.remote.live.ServerPage;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +50,44 @@ class LivePageIT {
             page.awaitCount(entry, SIZE);
             assertThat(page.all(entry)).allMatch(WebElement::isDisplayed);
         }
+    }
+
+    @Test
+    @DisplayName("shows a node whose state machine threw as stopped, on its own page and on a peer's")
+    void showsAStoppedNode() throws Exception {
+        try (InProcessCluster cluster = new InProcessCluster(directory)) {
+            AtomicBoolean broken = new AtomicBoolean();
+            cluster.start(1, "balsa", throwingWhen(broken), disk -> disk);
+            cluster.start(2, "balsa", new KvStateMachine(), disk -> disk);
+            cluster.start(3, "balsa", new KvStateMachine(), disk -> disk);
+            try (PageDriver page = new PageDriver(cluster.clients().get(1).resolve(ServerPage.PATH))) {
+                page.one("[data-server='1'] .cell.applied"); // node 1 has announced its address, so node 2 polls it
+
+                broken.set(true);
+                new KvClient(cluster.clients().subList(1, SIZE), Duration.ofSeconds(30), KvClient.UnknownOutcome.RETRY)
+                        .put("a", new byte[1]);
+
+                page.one("[data-server='1'][data-role=stopped]");
+                assertThat(page.one("#reason").getText()).contains("Server 1 is stopped.");
+            }
+            try (PageDriver page = new PageDriver(cluster.clients().get(0).resolve(ServerPage.PATH))) {
+                page.one("[data-server='1'][data-role=stopped]");
+                assertThat(page.one("#verdict").getText()).isEqualTo("Server 1 is stopped");
+                assertThat(page.one("#reason").getText()).contains("a bug in apply");
+            }
+        }
+    }
+
+    /** A store that throws from {@code apply} once the flag is set. */
+    private static KvState throwingWhen(AtomicBoolean broken) {
+        KvState state = new KvStateMachine();
+        return (KvState) Proxy.newProxyInstance(
+                KvState.class.getClassLoader(), new Class<?>[] {KvState.class}, (proxy, method, arguments) -> {
+                    if (broken.get() && method.getName().startsWith("apply")) {
+                        throw new IllegalStateException("a bug in apply");
+                    }
+                    return method.invoke(state, arguments);
+                });
     }
 
     @Tag("soak")
