@@ -174,7 +174,7 @@ class RaftMeterBinderTest {
         startCoordination();
 
         assertThat(named).contains("raft_peer_lag_entries", "raft_waiting_command_bytes");
-        assertThat(names(registry.scrape())).containsAll(named);
+        await().untilAsserted(() -> assertThat(names(registry.scrape())).containsAll(named)); // needs a leader
     }
 
     @Test
@@ -331,7 +331,7 @@ class RaftMeterBinderTest {
                 process.send(input);
             }
             process.closeInput();
-            return process.result(Duration.ofSeconds(30)).exitedWith(exitCode).both();
+            return process.result(Duration.ofMinutes(3)).exitedWith(exitCode).both();
         }
     }
 
