@@ -30,8 +30,8 @@ public final class SnapshotTrigger {
     /** The default number of trailing entries may always take this much. */
     private static final long MIN_TRAILING_BYTES = 64 << 20;
 
-    /** The space for what the log receives while a snapshot is written, and for its unfinished segments. */
-    private static final long HEADROOM_BYTES = 128 << 20;
+    /** The space for what the log receives while a snapshot is written. A small snapshot is quick, and gets only its own size. */
+    private static final long MAX_HEADROOM_BYTES = 128 << 20;
 
     /** Asking for the free space takes system calls, so the answer serves until the log has grown by this much. */
     private static final long BYTES_PER_SPACE_CHECK = 4 << 20;
@@ -122,17 +122,21 @@ public final class SnapshotTrigger {
      */
     LongUnaryOperator trailingEntries(AppliedPosition position) {
         long count = config.trailingEntries();
-        if (config.explicitSettings().contains("trailingEntries") || position.entries() == 0) {
+        if (config.explicitSettings().contains("trailingEntries")) {
             return size -> count;
         }
         boolean mayExceedCount =
                 kind != Kind.INCREMENTAL && position.membership().members().size() > 1;
-        long logBytes = position.bytes() - bytesBefore;
+        long knownBytes = position.bytes();
+        long logBytes = knownBytes - bytesBefore;
         AppliedMarks marks = position.marks();
         return size -> {
             long bytes = Math.min(size / TRAILING_PART, spaceForLog(logBytes + trailingBytes, size));
             trailingBytes = mayExceedCount ? bytes : 0;
-            long least = Math.min(count, marks.entriesWithin(Math.max(MIN_TRAILING_BYTES, bytes), Long.MAX_VALUE));
+            // Entries from before the node's start have no known size, but an earlier snapshot has limited them.
+            long maxBytes = Math.max(MIN_TRAILING_BYTES, bytes);
+            long least =
+                    knownBytes <= maxBytes ? count : Math.min(count, marks.entriesWithin(maxBytes, Long.MAX_VALUE));
             return mayExceedCount ? Math.max(least, marks.entriesWithin(bytes, shortReplayNanos(size))) : least;
         };
     }
@@ -144,7 +148,7 @@ public final class SnapshotTrigger {
     private long spaceForLog(long logBytes, long nextSnapshotBytes) {
         long freeBytes = Math.min(usableBytes.getAsLong(), Long.MAX_VALUE / 2) + logBytes;
         long neededBytes = kind == Kind.INCREMENTAL || nextSnapshotBytes > freeBytes ? 0 : nextSnapshotBytes;
-        return Math.max(0, freeBytes - neededBytes - HEADROOM_BYTES);
+        return Math.max(0, freeBytes - neededBytes - Math.min(nextSnapshotBytes, MAX_HEADROOM_BYTES));
     }
 
     private static long shortReplayNanos(long snapshotBytes) {

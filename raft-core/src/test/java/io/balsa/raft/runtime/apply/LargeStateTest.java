@@ -210,6 +210,33 @@ class LargeStateTest {
     }
 
     @Test
+    @DisplayName("one large command after a restart does not displace the entries from before it")
+    void keepsEntriesOfUnknownSize() {
+        position.advance(EntryRun.of(1, 1, EntryKind.COMMAND, List.of(new byte[4_000_000])), 1);
+        position.addApplyNanos(CHEAP_NANOS);
+
+        assertThat(trigger(Kind.FULL, defaults -> defaults)
+                        .trailingEntries(position)
+                        .applyAsLong(8))
+                .isEqualTo(10_000);
+    }
+
+    @Test
+    @DisplayName("a small database on a small volume still waits for its log to grow")
+    void needsLittleSpaceForASmallSnapshot() {
+        SnapshotConfig often = SnapshotConfig.builder().everyEntries(1000).build();
+        SnapshotTrigger trigger = new SnapshotTrigger(
+                often,
+                () -> 0,
+                Kind.DATABASE_COPY,
+                NodeId.of(1),
+                () -> 30_000_000,
+                () -> 150_000_000 - position.bytes());
+
+        assertThat(entriesUntilDue(trigger, CHEAP_NANOS)).isGreaterThan(300_000L);
+    }
+
+    @Test
     @DisplayName("the log does not give way to a snapshot that needs the space of an older one in any case")
     void takesNoSnapshotsInVain() {
         long stateBytes = 10 * STATE_BYTES;
