@@ -47,6 +47,7 @@ final class Leader extends Role {
     private long repairRound; // the latest round after which a follower has rejected entries or reported their loss
     private @Nullable BusyRounds busyRounds; // null unless the runtime lets this leader skip rounds
     private boolean hasSeenFullDisk; // a follower has reported one in this term
+    private long hadSpaceNanos; // the latest heartbeat at which a quorum had space
     private long committedMembershipIndex = -1; // the latest membership known in this term to be committed
 
     Leader(RaftCore core) {
@@ -180,6 +181,7 @@ final class Leader extends Role {
     }
 
     private void heartbeat() {
+        hadSpaceNanos = quorumLacksSpace() ? hadSpaceNanos : core.nowNanos();
         sendHeartbeats();
         replicator.checkFollowers();
         transfer.advance(true);
@@ -281,6 +283,12 @@ final class Leader extends Role {
      */
     boolean quorumLacksSpace() {
         return hasSeenFullDisk && Quorum.impossible(log.membership(), this::reportsFullDisk);
+    }
+
+    /** Whether that has lasted for the silence threshold. A follower that compacts its log has space again much sooner. */
+    boolean quorumLacksSpaceForLong() {
+        return quorumLacksSpace()
+                && core.nowNanos() - hadSpaceNanos >= core.settings().options().silenceNanos();
     }
 
     private boolean reportsFullDisk(NodeId id) {

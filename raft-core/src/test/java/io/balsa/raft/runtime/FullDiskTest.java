@@ -3,8 +3,16 @@ package io.balsa.raft.runtime;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.Levels;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ProposalRefusedException.Reason;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.core.Readiness;
+import io.balsa.raft.identity.History;
+import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.message.HeartbeatReply;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.runtime.consensus.Stamp;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +74,45 @@ class FullDiskTest {
 
             assertThat(underWay).isCompleted();
             assertThat(node.recorder.applied).last().asString().endsWith("under way");
+        }
+    }
+
+    @Test
+    @DisplayName(
+            "as a follower, makes its leader hold commands while no quorum has space, and refuse them if that lasts")
+    void holdsCommandsForFullFollowers() {
+        try (SteppedNode node = SteppedNode.withoutHistoryId(
+                        3, SteppedNode.config().build())
+                .start()
+                .lead()) {
+            long lastIndex = node.status().lastIndex();
+            followersReport(node, Readiness.DISK_FULL, 1);
+            CompletableFuture<?> held = node.propose("held");
+            followersReport(node, Readiness.DISK_FULL, 40);
+            assertThat(node.status().lastIndex()).isEqualTo(lastIndex);
+
+            followersReport(node, Readiness.READY, 1);
+            node.acknowledge();
+            assertThat(held).isCompleted();
+
+            followersReport(node, Readiness.DISK_FULL, 2);
+            CompletableFuture<?> refused = node.propose("refused");
+            followersReport(node, Readiness.DISK_FULL, 50);
+            assertRefused(refused);
+        }
+    }
+
+    private static void followersReport(SteppedNode node, Readiness readiness, int heartbeats) {
+        Stamp stamp = new Stamp(History.NONE, true, Levels.BASELINE, SupportedLevels.DEFAULT, 5, 0, readiness);
+        for (int i = 0; i < heartbeats; i++) {
+            node.advance(Duration.ofMillis(100));
+            for (Message message : node.transport.takeSent()) {
+                if (message instanceof Heartbeat sent) {
+                    node.transport.receive(
+                            stamp, new HeartbeatReply(sent.term(), sent.to(), sent.from(), sent.round()));
+                }
+            }
+            node.agents.runAll();
         }
     }
 

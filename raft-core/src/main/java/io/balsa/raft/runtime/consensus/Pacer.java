@@ -166,14 +166,17 @@ public final class Pacer implements Duty, ProposalFilter {
         long commitNanos =
                 Math.min(times.commitNanos(), config.electionTimeout().toNanos());
         // No event reports that a host's disk has caught up, so commands wait for the next sync, reply or heartbeat.
-        return paused || core.awaitsOversizedWrites() || unsynced.isCrowdedOut()
+        return paused || core.awaitsOversizedWrites() || unsynced.isCrowdedOut() || core.quorumLacksSpace()
                 ? 0
                 : pace.window(commitNanos, nowNanos) - (core.lastIndex() - pace.appliedIndex());
     }
 
     /** Whether every command is going to fail, so that none should wait for that. */
     private boolean failsEverything() {
-        return core.role() != RaftRole.LEADER || core.isDiskFull() || core.quorumLacksSpace() || quarantine.isImposed();
+        return core.role() != RaftRole.LEADER
+                || core.isDiskFull()
+                || core.quorumLacksSpaceForLong()
+                || quarantine.isImposed();
     }
 
     /** Returns a test of whether the commands that wait now have all been appended, or have failed. */

@@ -52,7 +52,7 @@ final class FullDisksScenario {
         filled.forEach(id -> cluster.server(id).limitDiskSpace(0));
         keepFull();
         if (writeUntilFull()) {
-            cluster.advance(5 * SECOND);
+            cluster.advance(10 * SECOND);
             checkCommands(coverage);
             IntStream.of(ALL).filter(id -> !filled.contains(id)).findFirst().ifPresent(cluster::restart);
             require("a linearizable read", () -> cluster.retryUntilDone(RaftNode::readIndex, ALL));
