@@ -41,7 +41,7 @@ final class DiskSpaceCheckTest {
     @Test
     void aCompactionThatHelpedIsRepeatedAtOnce() {
         for (int i = 0; i < 3; i++) {
-            freeBytes = LARGE.length - 1;
+            freeBytes = LARGE.length - 1L;
             assertThat(check.refusalOf(LARGE)).isPresent();
             freeBytes = LARGE.length;
             assertThat(check.refusalOf(LARGE)).isEmpty();
