@@ -396,14 +396,15 @@ tests:
         exp_samples:
           - {labels: '{alertname="RaftRefuses", instance="a"}', value: 1}
 
-  - name: a crash loop beside a leader is a warning, even if no scrape fails or no value falls
+  - name: a crash loop beside a leader is a warning, even if each process is scraped only once or no scrape fails
     interval: 30s
     input_series:
       - {series: 'up{job="ledger", instance="a"}', values: 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0}
-      - {series: 'raft_uptime_seconds{job="ledger", instance="a"}', values: 10 stale 10 stale 10 stale 10 stale 10 stale 10 stale 10 stale 10 stale}
+      - {series: 'raft_uptime_seconds{job="ledger", instance="a"}', values: 12 stale 9 stale 7 stale 25 stale 20 stale 14 stale 11 stale 8 stale}
       - {series: 'raft_has_leader{job="ledger", instance="a"}', values: 0 stale 0 stale 0 stale 0 stale 0 stale 0 stale 0 stale 0 stale}
       - {series: 'raft_has_leader{job="ledger", instance="b"}', values: 1x15}
       - {series: 'up{job="shop", instance="c"}', values: 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0}
+      - {series: 'raft_host_uptime_seconds{job="shop", instance="c"}', values: 12 stale 9 stale 7 stale 25 stale 20 stale 14 stale 11 stale 8 stale}
       - {series: 'raft_host_groups{job="shop", instance="c"}', values: 3 stale 3 stale 3 stale 3 stale 3 stale 3 stale 3 stale 3 stale}
       - {series: 'raft_host_problem{job="shop", instance="c", kind="no_leader"}', values: 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale}
       - {series: 'up{job="shop", instance="d"}', values: 1x15}
@@ -426,6 +427,7 @@ tests:
       - {series: 'raft_uptime_seconds{job="ledger", instance="a"}', values: 5 35 stale 5 35 stale 5 35 stale 5 35 stale 5 35 stale 5 35 stale 5 35 stale 5 35 stale}
       - {series: 'raft_has_leader{job="ledger", instance="a"}', values: 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale}
       - {series: 'up{job="shop", instance="b"}', values: 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0}
+      - {series: 'raft_host_uptime_seconds{job="shop", instance="b"}', values: 5 35 stale 5 35 stale 5 35 stale 5 35 stale 5 35 stale 5 35 stale 5 35 stale 5 35 stale}
       - {series: 'raft_host_groups{job="shop", instance="b"}', values: 3 3 stale 3 3 stale 3 3 stale 3 3 stale 3 3 stale 3 3 stale 3 3 stale 3 3 stale}
       - {series: 'raft_host_problem{job="shop", instance="b", kind="no_leader"}', values: 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale 0 1 stale}
       - {series: 'raft_has_leader{job="other", instance="c"}', values: 1x23}
@@ -447,6 +449,9 @@ tests:
       - {series: 'up{job="shop", instance="b"}', values: 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0}
       - {series: 'raft_host_groups{job="shop", instance="b"}', values: 3 stale 3 stale 3 stale 3 stale 3 stale 3 stale 3 stale 3 stale}
       - {series: 'raft_host_sync_duration_seconds_count{job="shop", instance="b"}', values: 1 stale 2 stale 3 stale 4 stale 5 stale 6 stale 7 stale 8 stale}
+      - {series: 'up{job="idle", instance="just-deployed"}', values: 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0}
+      - {series: 'raft_host_groups{job="idle", instance="just-deployed"}', values: 3 stale 3 stale 3 stale 3 stale 3 stale 3 stale 3 stale 3 stale}
+      - {series: 'raft_host_uptime_seconds{job="idle", instance="just-deployed"}', values: 5 stale 65 stale 125 stale 185 stale 245 stale 305 stale 365 stale 425 stale}
       - {series: 'up{job="shop", instance="restarted-once"}', values: 1x2 0 1x2 0 1x2 0 1x2 0}
       - {series: 'raft_host_groups{job="shop", instance="restarted-once"}', values: 3x2 stale 3x2 stale 3x2 stale 3x2 stale}
       - {series: 'raft_host_sync_duration_seconds_count{job="shop", instance="restarted-once"}', values: 90x2 stale 1x2 stale 2x2 stale 3x2 stale}
@@ -467,7 +472,7 @@ tests:
       - {series: 'raft_applied_entries_total{job="ledger", instance="a"}', values: 7x2 stale 7x2 stale 7x2 stale 7x2 stale 7x2 stale 7x2 stale 7x2 stale}
       - {series: 'up{job="shop", instance="b"}', values: 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0}
       - {series: 'raft_host_problem{job="shop", instance="b", kind="stopped"}', values: 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale}
-      - {series: 'raft_host_problem{job="shop", instance="b", kind="peer_silent"}', values: 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale}
+      - {series: 'raft_host_problem{job="shop", instance="b", kind="peer_lags"}', values: 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale}
     promql_expr_test:
       - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[2h]))
         eval_time: 27m

@@ -4,10 +4,12 @@ groups:
     rules:
       # The current problems of nodes and hosts. A failed scrape ends a target's series, which would restart every "for". So a problem
       # lasts through failed scrapes if every scrape that succeeded within 5 minutes showed it. That leaves out the moments around a restart.
+      # A peer's silence does not last, because a slow rolling restart shows it without a pause.
       - record: raft:problem
         expr: |
           raft_problem == 1 or raft_host_problem == 1
-          or ((min_over_time(raft_problem[5m]) == 1 or min_over_time(raft_host_problem[5m]) == 1) and on (job, instance) up == 0)
+          or ((min_over_time(raft_problem{kind!="peer_silent"}[5m]) == 1 or min_over_time(raft_host_problem{kind!="peer_silent"}[5m]) == 1)
+            and on (job, instance) up == 0)
       # A job or a target counts as Raft's if it has reported Raft metrics within a day, or has been down since. A job may hold other
       # applications too, and its targets may vanish or change their addresses.
       - alert: RaftClusterDown
@@ -92,16 +94,11 @@ groups:
         annotations:
           summary: Prometheus cannot scrape the multi-group host.
           runbook: docs/operating/troubleshooting.md#a-node-does-not-start
-      # A host has no uptime, so its count of log writes stands in. Neither value need fall if each process is scraped only once, or if a
-      # host writes nothing. In these two cases, each run of failed scrapes counts as a restart.
+      # A host of an earlier release has no uptime, so its count of log writes stands in.
       - alert: RaftRestartsOften
         expr: |
-          resets(raft_uptime_seconds[30m]) > 3 or resets(raft_host_sync_duration_seconds_count[30m]) > 3
-          or ((
-              ((last_over_time(raft_uptime_seconds[30m]) < 30 * 60 or resets(raft_host_sync_duration_seconds_count[30m]) > 0)
-                and on (job, instance) avg_over_time(up[10m]) < 0.6)
-              or (last_over_time(raft_host_groups[30m]) unless changes(raft_host_sync_duration_seconds_count[30m]) > 0))
-            and on (job, instance) changes(up[30m]) > 6)
+          resets(raft_uptime_seconds[30m]) > 3 or resets(raft_host_uptime_seconds[30m]) > 3
+          or resets(raft_host_sync_duration_seconds_count[30m]) > 3
         labels: {severity: warning}
         annotations:
           summary: The node or host has restarted more than 3 times in 30 minutes.

@@ -28,7 +28,9 @@ public final class RaftHostMeterBinder implements MeterBinder, AutoCloseable {
     /** A binder that adds tags to every meter. Hosts that share a registry need the same keys and different values. */
     public RaftHostMeterBinder(RaftHost host, Iterable<Tag> tags) {
         Objects.requireNonNull(host, "host");
-        meters = new SampledMeters(() -> new Sample(host), DurationTimers.Origin.of(host), Duration.ofSeconds(1), tags);
+        long boundNanos = System.nanoTime();
+        meters = new SampledMeters(
+                () -> new Sample(host, boundNanos), DurationTimers.Origin.of(host), Duration.ofSeconds(1), tags);
     }
 
     @Override

@@ -49,7 +49,13 @@ final class Sample implements MetricVisitor {
         problems("raft_problem", "1 if this node has this problem", node.health());
     }
 
-    Sample(RaftHost host) {
+    /** @param boundNanos when the host's binder was created, by {@link System#nanoTime} */
+    Sample(RaftHost host, long boundNanos) {
+        gauge(
+                "raft_host_uptime_seconds",
+                "Time since this host's binder was created",
+                Map.of(),
+                (takenNanos - boundNanos) / 1e9);
         HostStatus status = host.status();
         state("raft_host_groups", "Replicas stored on this host", status.groups());
         state("raft_host_leaders", "Replicas that lead", status.leaders());

@@ -55,7 +55,7 @@ class MetricsPageTest {
     void listsHostMetrics() throws IOException {
         RaftHost host = startCoordination();
 
-        List<String> rows = awaitRows(() -> Stream.of(new Sample(host)), "raft_host_coordination_keys");
+        List<String> rows = awaitRows(() -> Stream.of(new Sample(host, 0)), "raft_host_coordination_keys");
 
         new GeneratedTable(PAGE, "## Hosts").assertRows(rows);
     }
@@ -98,7 +98,7 @@ class MetricsPageTest {
         host.create(2, List.of(Member.of(8, "eight"), Member.of(9, "nine"))).join();
         host.join(3, List.of(Member.of(9, "nine"))).join();
 
-        Sample sample = new Sample(host);
+        Sample sample = new Sample(host, 0);
 
         assertThat(sample.series())
                 .filteredOn(series -> series.name().matches("raft_host_(joining|leaderless)_groups"))
