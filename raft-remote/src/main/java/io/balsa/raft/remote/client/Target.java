@@ -76,6 +76,10 @@ final class Target {
         return !hosts.isEmpty();
     }
 
+    boolean isHostedByWorkingEndpoint() {
+        return hosts.stream().anyMatch(host -> !host.isDown);
+    }
+
     void onRequest(Environment clock) {
         if (!isWaiting) {
             isWaiting = true;

@@ -115,6 +115,21 @@ class FailoverTest {
     }
 
     @Test
+    void anEndpointThatIsDownDoesNotHideTheDeletionOfAGroup() {
+        ScriptedEndpoints endpoints = new ScriptedEndpoints(PROMPT, ScriptedEndpoints.Behaviour.DELETED_GROUP);
+        ClientCore client = endpoints.client(30_000);
+        endpoints.finish(client.send(READ, Completion.ON_EXECUTOR));
+        endpoints.behaviours[0] = SILENT;
+
+        var read = client.send(READ, Completion.ON_EXECUTOR);
+        endpoints.finish(read);
+
+        assertThatThrownBy(read::join)
+                .cause()
+                .hasFieldOrPropertyWithValue("reason", RequestRejectedException.Reason.DELETED_GROUP);
+    }
+
+    @Test
     void otherGroupsLeaveASilentEndpointWithoutWaitingForIt() {
         ScriptedEndpoints endpoints = new ScriptedEndpoints(PROMPT, PROMPT);
         ClientCore client = endpoints.client(30_000);

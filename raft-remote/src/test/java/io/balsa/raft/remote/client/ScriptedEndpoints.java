@@ -28,6 +28,7 @@ final class ScriptedEndpoints implements Environment {
         STALLED,
         BUSY,
         LACKS_GROUP,
+        DELETED_GROUP,
         /** Keeps the response open until the results are there. */
         SLOW,
         /** Like an earlier release, ends the response after the batch's wait. */
@@ -156,6 +157,7 @@ final class ScriptedEndpoints implements Environment {
             case STALLED -> in(waitMillis, expire);
             case BUSY -> in(1, () -> exchange.end(Ending.Kind.BUSY));
             case LACKS_GROUP -> in(1, () -> exchange.reply(Reply.Status.UNKNOWN_GROUP, "no replica"));
+            case DELETED_GROUP -> in(1, () -> exchange.reply(Reply.Status.DELETED_GROUP, "deleted"));
             case SLOW -> in(SLOW_MILLIS, succeed);
             case SLOW_AND_OLD -> in(Math.min(SLOW_MILLIS, waitMillis), SLOW_MILLIS < waitMillis ? succeed : expire);
             default ->
