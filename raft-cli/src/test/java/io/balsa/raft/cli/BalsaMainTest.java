@@ -93,10 +93,9 @@ class BalsaMainTest {
         await().untilAsserted(() -> assertThat(admin(1, "doctor").both())
                 .contains("node 2 has the highest priority, 20, but is only a learner"));
 
-        assertThat(admin(1, "replace", 1, 2, CounterCluster.peer(2)).out()).contains("voter  priority 20");
+        assertThat(admin(1, "replace", 1, 2, CounterCluster.peer(2)).out()).contains("node 2 has priority 20");
         cluster.start(3, 2);
-        assertThat(admin(2, "replace", 2, 3, CounterCluster.peer(3)).out())
-                .contains(CounterCluster.peer(3) + "  voter  priority 20");
+        assertThat(admin(2, "replace", 2, 3, CounterCluster.peer(3)).out()).contains("node 3 has priority 20");
 
         cluster.start(4, 3);
         await().until(() -> cluster.leader().identity().node().value() == 3);

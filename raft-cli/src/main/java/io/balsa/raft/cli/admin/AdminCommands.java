@@ -87,18 +87,22 @@ public final class AdminCommands {
                             ? "done; the members are"
                             : "already done, so nothing changed; the members are");
             for (JsonNode member : answer.path("members")) {
-                int priority = member.path("priority").asInt(0);
                 lines.add(String.format(
                         Locale.ROOT,
-                        "  %s  %s  %s%s",
+                        "  %s  %s  %s",
                         member.path("id").asString(),
                         member.path("address").asString(),
-                        member.path("voter").asBoolean(false) ? "voter" : "learner",
-                        priority == 0 ? "" : "  priority " + priority));
+                        member.path("voter").asBoolean(false) ? "voter" : "learner"));
             }
+            lines.addAll(notesOn(answer));
             print(answer, lines);
             answer.path("warnings").forEach(warning -> warn(warning.asString()));
             return ExitCode.OK;
+        }
+
+        /** The lines that follow the members. */
+        List<String> notesOn(JsonNode answer) {
+            return List.of();
         }
     }
 
@@ -156,6 +160,17 @@ public final class AdminCommands {
                 }
                 return answer;
             });
+        }
+
+        @Override
+        List<String> notesOn(JsonNode answer) {
+            return answer.path("members")
+                    .valueStream()
+                    .filter(member -> member.path("id").asLong(0) == id
+                            && member.path("priority").asInt(0) > 0)
+                    .map(member -> "node " + id + " has priority "
+                            + member.path("priority").asInt(0))
+                    .toList();
         }
     }
 
