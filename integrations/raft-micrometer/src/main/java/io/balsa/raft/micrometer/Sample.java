@@ -68,6 +68,10 @@ final class Sample implements MetricVisitor {
         counter("raft_host_applied_entries_total", "Entries applied by all groups", Map.of(), (double)
                 status.appliedEntries());
         problems("raft_host_problem", "1 if the host or any group has this problem", host.health());
+        addUpGroups(host);
+    }
+
+    private void addUpGroups(RaftHost host) {
         MetricVisitor totals = new HostTotals();
         long lagNanos = 0;
         long delayNanos = 0;
