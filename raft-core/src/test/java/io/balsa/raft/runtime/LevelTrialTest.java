@@ -107,6 +107,19 @@ class LevelTrialTest {
     }
 
     @Test
+    void anActivationThatIsRepeatedBehindHeldCommandsDoesNotHoldThemForGood() {
+        CompletableFuture<Levels> first = activate();
+        CompletableFuture<Applied> during = cluster.propose(leader, "1");
+        CompletableFuture<Levels> repeated = activate();
+
+        endTrial();
+
+        assertThat(first).isCompletedWithValue(NEXT);
+        assertThat(during).isCompleted();
+        assertThat(repeated).isCompletedWithValue(NEXT);
+    }
+
+    @Test
     void aFailedTrialRefusesEveryWaitingActivationAndTheClusterGoesOn() {
         databases.get(leader).trial = () -> {
             triedSums.add(0L);

@@ -320,10 +320,13 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
         return trials.isPresent() && trials.get().holdsCommands();
     }
 
+    /** A request that still waits for earlier commands does not count, because the trial that it would keep open holds those commands. */
     private boolean awaitsAppend(Levels levels) {
         return requests.stream()
                 .anyMatch(request -> request instanceof Activation activation
                         && activation.appendedInTerm == 0
+                        && activation.barrier != null
+                        && activation.barrier.getAsBoolean()
                         && activation.levels.equals(levels));
     }
 
