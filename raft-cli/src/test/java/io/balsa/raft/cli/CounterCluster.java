@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
 import io.balsa.raft.MembershipPolicy;
+import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.fixtures.nodes.Counter;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -145,8 +147,18 @@ final class CounterCluster implements AutoCloseable {
         return nodes.leader();
     }
 
+    /** Asks the next leader if an election comes between, because a command that was refused for that was not applied. */
     int increment() {
-        return Integer.parseInt(new String(leader().propose(new byte[1]).join().result(), UTF_8));
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return Integer.parseInt(
+                        new String(leader().propose(new byte[1]).join().result(), UTF_8));
+            } catch (CompletionException e) {
+                if (attempt == 3 || !(e.getCause() instanceof NotLeaderException)) {
+                    throw e;
+                }
+            }
+        }
     }
 
     void stop(long id) {
