@@ -62,6 +62,7 @@ nav:
       - operating/self-managed.md
       - operating/application.md
       - operating/upgrades.md
+      - operating/older-releases.md
       - Changelog: repository/CHANGELOG.md
       - operating/observability.md
       - operating/overload.md
