@@ -78,6 +78,7 @@ nav:
       - reference/configuration.md
       - reference/cli.md
       - reference/metrics.md
+      - reference/events.md
       - reference/health.md
       - reference/json.md
       - reference/sqlite.md

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 @DisplayName("The page about events")
 class EventsPageTest {
 
-    private static final Path PAGE = Path.of("..", "docs", "operating", "observability.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "events.md");
 
     private static final Map<Class<?>, Object> VALUES = Map.ofEntries(
             Map.entry(Origin.class, Origin.now(NodeId.of(1))),
