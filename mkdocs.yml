@@ -70,6 +70,7 @@ nav:
       - operating/troubleshooting.md
       - operating/backup.md
       - operating/recovery.md
+      - operating/database-recovery.md
   - Reference:
       - reference/guarantees.md
       - reference/features.md
