@@ -3,9 +3,9 @@ package io.balsa.raft;
 import java.nio.ByteBuffer;
 
 /**
- * Checks a command before it is appended. A command that makes {@link StateMachine#apply} throw stops every node, again
- * at each restart; a validator keeps it out of the log. Pass one to {@link RaftNode.Builder#validator}, or implement
- * this interface in the state machine.
+ * Checks a command before it is appended. A command that makes {@link StateMachine#apply} throw anything but a
+ * {@link CommandFailedException} stops every node, again at each restart; a validator keeps it out of the log. Pass one to
+ * {@link RaftNode.Builder#validator}, or implement this interface in the state machine.
  *
  * <p>A node validates every command proposed to it, in a session or not, and the leader also validates those forwarded
  * to it. Entries already in the log are not validated. A validator can also {@linkplain ApplicationLevel#require declare the

@@ -62,7 +62,10 @@ public abstract class RocksService<C, R, Q, A> implements RocksCommands {
         return new ServiceStateMachine<>(directory, this);
     }
 
-    /** Applies a committed command, deterministically. An exception stops the node: report a rejection through the result. */
+    /**
+     * Applies a committed command, deterministically. Report a rejection through the result, or throw a
+     * {@link io.balsa.raft.CommandFailedException} before the first write. Any other exception stops the node.
+     */
     protected abstract R execute(RocksBatch batch, C command) throws RocksDBException;
 
     /** Evaluates a query. An exception fails only this query. */
