@@ -22,6 +22,7 @@
  *   <tr><td>cancelled reads not yet discarded</td><td>maxPendingReads, at least 1,024</td><td>reads are refused</td></tr>
  *   <tr><td>incoming messages</td><td>maxInboxBytes</td><td>dropped; Raft retransmits</td></tr>
  *   <tr><td>unsynced entries</td><td>2 x logCacheBytes</td><td>proposals wait before the log; a follower takes no entries</td></tr>
+ *   <tr><td>a leader's uncommitted entries</td><td>maxPendingBytes</td><td>proposals are refused</td></tr>
  *   <tr><td>committed, unapplied entries</td><td>maxPendingBytes</td><td>loaded from storage later</td></tr>
  *   <tr><td>snapshots being taken, received or exported</td><td>one of each</td><td>refused or retransmitted</td></tr>
  *   <tr><td>received snapshot chunks that wait for the disk</td><td>16</td><td>dropped; the leader retransmits</td></tr>
