@@ -17,39 +17,39 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
 
     @Override
     public CompletableFuture<SnapshotInfo> trigger() {
-        return runtime.ask(node -> node.replica.snapshotService.take(Optional.empty()));
+        return runtime.lifecycle().ask(node -> node.replica.snapshotService.take(Optional.empty()));
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> covering(long index) {
-        return runtime.ask(
-                node -> new SnapshotCall(node.replica.snapshotService).covering(index, runtime::awaitApplied));
+        return runtime.lifecycle()
+                .ask(node -> new SnapshotCall(node.replica.snapshotService).covering(index, runtime::awaitApplied));
     }
 
     @Override
     public Optional<SnapshotInfo> latest() {
-        return runtime.started().flatMap(node -> node.replica.snapshotService.latest());
+        return runtime.lifecycle().started().flatMap(node -> node.replica.snapshotService.latest());
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> export(OutputStream out) {
         Objects.requireNonNull(out, "out");
-        return warnIfShort(
-                runtime.ask(node -> node.replica.snapshotService.export(new SnapshotExport.StreamTarget(out))));
+        return warnIfShort(runtime.lifecycle()
+                .ask(node -> node.replica.snapshotService.export(new SnapshotExport.StreamTarget(out))));
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> export(Path file) {
         Objects.requireNonNull(file, "file");
-        return warnIfShort(
-                runtime.ask(node -> node.replica.snapshotService.export(new SnapshotExport.FileTarget(file))));
+        return warnIfShort(runtime.lifecycle()
+                .ask(node -> node.replica.snapshotService.export(new SnapshotExport.FileTarget(file))));
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> backup(long index, Path file) {
         Objects.requireNonNull(file, "file");
-        return warnIfShort(
-                runtime.ask(node -> new SnapshotCall(node.replica.snapshotService).backup(covering(index), file)));
+        return warnIfShort(runtime.lifecycle()
+                .ask(node -> new SnapshotCall(node.replica.snapshotService).backup(covering(index), file)));
     }
 
     /**
@@ -77,6 +77,6 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
                 .everyBytes(everyBytes)
                 .trailingEntries(trailingEntries)
                 .build();
-        runtime.requireRunning().replica.snapshotService.thresholds(config);
+        runtime.lifecycle().requireRunning().replica.snapshotService.thresholds(config);
     }
 }

@@ -113,7 +113,9 @@ class CallbackRequestsTest {
         var unused = appendsOf(1, () -> {
             node.close();
             Proposal late = new Proposal(SteppedNode.bytes("late"));
-            answered.add(running.propose(late, null) && late.future().isDone());
+            boolean reserved = running.replica.commandCheck.reserve(late, running.replica.budgets.pending());
+            running.replica.consensus.propose(late, null);
+            answered.add(reserved && late.future().isDone());
         });
 
         assertThat(answered).startsWith(true);

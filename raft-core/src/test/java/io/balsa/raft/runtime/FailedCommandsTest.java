@@ -19,6 +19,8 @@ import io.balsa.raft.SessionRetry;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.runtime.request.ApplyFailure;
+import io.balsa.raft.runtime.request.Diagnosable;
+import io.balsa.raft.runtime.request.WrappedCalls;
 import io.balsa.raft.runtime.state.UndoOffer;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionRequest;
@@ -154,7 +156,7 @@ class FailedCommandsTest {
                 .isEqualTo(level == 5);
         assertThat(codeOf(cluster.propose(leader, "duplicate"))).isEqualTo(19);
         assertThat(cluster.propose(leader, "2").join().result()).asString().isEqualTo("2");
-        ALL.forEach(id -> assertThat(cluster.server(id).node.rollbackEnd()).isEqualTo(level == 5 ? 0 : index));
+        ALL.forEach(id -> assertThat(facts(id).rollbackEnd()).isEqualTo(level == 5 ? 0 : index));
     }
 
     @Test
@@ -174,12 +176,12 @@ class FailedCommandsTest {
         startAt(4);
         assertThat(openSession().propose(bytes("duplicate"))).isNotNull();
         cluster.advance(Duration.ofMillis(100));
-        long index = cluster.server(leader).node.rollbackEnd();
+        long index = facts(leader).rollbackEnd();
 
         restartAll();
 
         assertThat(databases.get(leader).calls).doesNotContain("+duplicate");
-        assertThat(cluster.server(leader).node.rollbackEnd()).isPositive().isEqualTo(index);
+        assertThat(facts(leader).rollbackEnd()).isPositive().isEqualTo(index);
     }
 
     @ParameterizedTest
@@ -212,7 +214,7 @@ class FailedCommandsTest {
         assertThat(writes.subList(1, 5)).map(FailedCommandsTest::codeOf).containsExactly(7, 7, 1, 1);
         assertThat(Set.copyOf(undone))
                 .isEqualTo(level == 5 ? Set.of("passed", "wrapped") : Set.of("passed", "wrapped", "translated"));
-        assertThat(cluster.server(leader).node.rollbackEnd()).isPositive();
+        assertThat(facts(leader).rollbackEnd()).isPositive();
     }
 
     @ParameterizedTest
@@ -228,8 +230,8 @@ class FailedCommandsTest {
         restartAll();
 
         assertThat(cluster.propose(leader, "2").join().result()).asString().isEqualTo("7");
-        assertThat(cluster.server(leader).node.skippedIndexes()).containsExactly(failure.firstIndex());
-        assertThat(cluster.server(leader).node.rollbackEnd()).isEqualTo(failure.firstIndex());
+        assertThat(facts(leader).skippedIndexes()).containsExactly(failure.firstIndex());
+        assertThat(facts(leader).rollbackEnd()).isEqualTo(failure.firstIndex());
     }
 
     @Test
@@ -390,9 +392,13 @@ class FailedCommandsTest {
         return retry;
     }
 
+    private Diagnosable facts(long id) {
+        return WrappedCalls.unwrap(cluster.server(id).node, Diagnosable.class).orElseThrow();
+    }
+
     private ApplyFailure fatal() {
         return ALL.stream()
-                .flatMap(id -> cluster.server(id).node.applyFailure().stream())
+                .flatMap(id -> facts(id).applyFailure().stream())
                 .findFirst()
                 .orElseThrow();
     }

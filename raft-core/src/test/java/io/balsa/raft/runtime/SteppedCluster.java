@@ -104,7 +104,7 @@ final class SteppedCluster implements AutoCloseable {
         }
 
         RunningNode running() {
-            return node.started().orElseThrow();
+            return node.lifecycle().started().orElseThrow();
         }
 
         @Override

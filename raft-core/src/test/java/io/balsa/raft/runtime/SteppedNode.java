@@ -346,7 +346,7 @@ public final class SteppedNode implements AutoCloseable {
     }
 
     public RunningNode running() {
-        return node.started().orElseThrow();
+        return node.lifecycle().started().orElseThrow();
     }
 
     public static LogPosition at(long index, long term) {

@@ -317,7 +317,7 @@ public final class ConsensusAgent extends AbstractAgent {
             // term.
             boolean mayWait = core.role() == RaftRole.LEADER && !upkeep.releasesBatch();
             if (!mayWait && !(routed.isEmpty() && batching.isEmpty())) {
-                batching.release();
+                batching.makeDue();
             }
             if (upkeep.hasTransfer()) {
                 pacer.beforeTransfer();

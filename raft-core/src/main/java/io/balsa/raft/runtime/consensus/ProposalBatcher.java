@@ -40,7 +40,7 @@ final class ProposalBatcher {
     private volatile BatchConfig config;
     private final Refill refill = new Refill();
     private int refillTarget;
-    private boolean held;
+    private boolean overdue; // whether the next call of due() returns the batch without any wait
     private int commands;
     private long bytes;
     private long sinceNanos; // arrival of the oldest proposal
@@ -63,7 +63,7 @@ final class ProposalBatcher {
 
     /** Adds the arrivals and returns the batch if it is due; otherwise an empty list. */
     List<Proposal> due(List<Proposal> arrived, long nowNanos, long lastIndex) {
-        if (held) {
+        if (overdue) {
             return all(arrived);
         }
         if (commands == 0) {
@@ -93,15 +93,15 @@ final class ProposalBatcher {
      */
     void hold(List<Proposal> arrived) {
         keep(arrived);
-        held = !waiting.isEmpty();
+        overdue = !waiting.isEmpty();
         commands = 0;
         bytes = 0;
         awaitCompletion(0);
     }
 
     /** Makes the waiting batch, and any arrivals with it, due at the next call of {@link #due}. */
-    void release() {
-        held = true;
+    void makeDue() {
+        overdue = true;
     }
 
     void onAppended(int count, long lastIndex) {
@@ -177,7 +177,7 @@ final class ProposalBatcher {
 
     /** Releases the held proposals, followed by the arrivals. */
     List<Proposal> all(List<Proposal> arrived) {
-        held = false;
+        overdue = false;
         commands = 0;
         bytes = 0;
         awaitCompletion(0);

@@ -4,6 +4,7 @@ import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.NodeIdentity;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ public final class WrappedCalls {
     private static final ThreadLocal<@Nullable WrappedCalls> CURRENT = new ThreadLocal<>();
 
     private final @Nullable Patience patience;
-    private @Nullable Object reached;
+    private List<Object> reached = List.of();
     private byte @Nullable [] lastQuery;
     private int queries;
 
@@ -64,7 +65,7 @@ public final class WrappedCalls {
         } catch (RuntimeException e) { // a stub need not implement the method
             return Optional.empty();
         }
-        return Optional.ofNullable(call.reached).filter(type::isInstance).map(type::cast);
+        return call.reached.stream().filter(type::isInstance).map(type::cast).findFirst();
     }
 
     /** Calls a wrapper, and keeps what the node behind it reports. */
@@ -95,8 +96,8 @@ public final class WrappedCalls {
         return call == null ? null : call.patience;
     }
 
-    /** Reports the node or host that was asked for its identity. */
-    public static void onIdentity(Object asked) {
+    /** Reports the node or host that was asked for its identity, with its parts that implement internal interfaces. */
+    public static void onIdentity(List<Object> asked) {
         WrappedCalls call = CURRENT.get();
         if (call != null) {
             call.reached = asked;

@@ -1,0 +1,151 @@
+package io.balsa.raft.runtime;
+
+import io.balsa.raft.Levels;
+import io.balsa.raft.MemberStatus;
+import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.metrics.RaftMetrics;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.request.ApplyFailure;
+import io.balsa.raft.runtime.request.Diagnosable;
+import io.balsa.raft.runtime.telemetry.CommandLimit;
+import io.balsa.raft.runtime.telemetry.Durations;
+import io.balsa.raft.runtime.telemetry.Measured;
+import io.balsa.raft.runtime.telemetry.Meter;
+import io.balsa.raft.runtime.telemetry.StateMeter;
+import io.balsa.raft.runtime.telemetry.StoppedView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What a node reports about itself, in any lifecycle state: its health, metrics, limits and poison commands. Thread-safe. */
+record NodeReports(NodeParts parts, SupportedLevels levels, NodeLifecycle lifecycle, Meter meter)
+        implements CommandLimit, Diagnosable, Measured, Durations.Source {
+
+    RaftHealth health() {
+        RunningNode node = lifecycle.running();
+        if (node == null || !lifecycle.takesRequests()) {
+            NodeStoppedException stopped = lifecycle.notRunning();
+            List<RaftHealth.Problem> problems = new ArrayList<>();
+            problems.add(new RaftHealth.Problem(
+                    RaftHealth.Kind.STOPPED,
+                    stopped.getMessage() + (stopped.getCause() == null ? "" : ": " + stopped.getCause())));
+            lifecycle.contradiction().ifPresent(problems::add);
+            return new RaftHealth(false, false, problems);
+        }
+        if (lifecycle.contradiction().isPresent()) {
+            // Other problems would suggest remedies that destroy the data.
+            return new RaftHealth(true, false, List.of(lifecycle.contradiction().get()));
+        }
+        List<RaftHealth.Problem> known = new ArrayList<>(node.replica.problems());
+        known.addAll(lifecycle.placement().clientProblems());
+        stateMeter().heapProblem(Runtime.getRuntime().maxMemory()).ifPresent(known::add);
+        return node.healthCheck(lifecycle.status())
+                .judge(members(), known, lifecycle.placement().stall());
+    }
+
+    List<MemberStatus> members() {
+        RunningNode node = lifecycle.running();
+        List<MemberStatus> members = node == null ? List.of() : node.members();
+        return lifecycle.hasStopped()
+                ? members.stream().map(StoppedView::member).toList()
+                : members;
+    }
+
+    RaftMetrics metrics() {
+        return meter.read(lifecycle.status(), members(), queues(), firstDifferingIndex());
+    }
+
+    RaftMetrics.Queues queues() {
+        RunningNode node = lifecycle.running();
+        if (node == null) {
+            return meter.queues(lifecycle.status(), 0, 0, 0, 0, 0);
+        }
+        long writeNanos = lifecycle.hasStopped() ? 0 : meter.oldestWriteNanos();
+        long lagNanos = lifecycle.hasStopped() ? 0 : node.replica.lag.lagNanos();
+        return meter.queues(
+                lifecycle.status(),
+                node.pendingBytes(),
+                node.waitingReads(),
+                writeNanos,
+                lagNanos,
+                node.replica.queueDelayNanos());
+    }
+
+    long firstDifferingIndex() {
+        RunningNode node = lifecycle.running();
+        return node == null ? 0 : node.replica.divergence.firstDifferingIndex();
+    }
+
+    @Override
+    public StateMeter stateMeter() {
+        return lifecycle.stateMeter();
+    }
+
+    @Override
+    public Durations durations() {
+        return meter.durations();
+    }
+
+    @Override
+    public Duration maxQueueDelay() {
+        return parts.config().maxQueueDelay();
+    }
+
+    @Override
+    public int maxCommandBytes() {
+        return parts.config().maxCommandBytes();
+    }
+
+    @Override
+    public Optional<ApplyFailure> applyFailure() {
+        return lifecycle
+                .started()
+                .filter(node -> lifecycle.hasFailed())
+                .flatMap(node -> node.replica.replicated.failures().fatal());
+    }
+
+    @Override
+    public List<Long> skippedIndexes() {
+        return lifecycle
+                .started()
+                .map(node -> node.replica.replicated.failures().skippedIndexes())
+                .orElse(List.of());
+    }
+
+    @Override
+    public String skipSetting() {
+        return lifecycle
+                .started()
+                .map(node -> node.replica.replicated.failures().skipSetting())
+                .orElse("");
+    }
+
+    @Override
+    public long firstLogIndex() {
+        return lifecycle.started().map(node -> node.replica.firstLogIndex()).orElse(1L);
+    }
+
+    @Override
+    public long replayHorizon() {
+        return lifecycle
+                .started()
+                .map(node -> node.replica.replicated.failures().recoveredIndex())
+                .orElse(Long.MAX_VALUE);
+    }
+
+    @Override
+    public long rollbackEnd() {
+        return lifecycle
+                .started()
+                .map(node -> node.replica.replicated.failures().rollbackEnd())
+                .orElse(0L);
+    }
+
+    @Override
+    public Levels highestLevels() {
+        return levels.highest();
+    }
+}
