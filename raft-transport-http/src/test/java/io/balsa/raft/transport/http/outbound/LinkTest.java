@@ -30,33 +30,39 @@ class LinkTest {
 
     private static final NodeId TWO = NodeId.of(2);
 
+    /** These tests count connections, and a busy machine can pause a thread for longer than the fixture's usual timeout. */
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(1);
+
     @AutoClose
-    private final Server one = Server.start(1);
+    private final Server one = start(1);
 
     @Test
     @DisplayName("reconnects after its peer restarts on the same port")
     void reconnectsAfterARestart() {
-        Server two = Server.start(2);
+        Server two = start(2);
         connectAndDeliverTo(two);
         String address = two.transport.address();
 
         two.close();
         await().until(() -> one.recorder.unreachable().contains(TWO));
+        // A peer that is still closing can grant a redial, so the count is final only once its port refuses the link.
+        await().until(() -> one.link().problem().orElse("").contains("refused"));
+        long before = one.link().connections();
 
-        try (Server again = Server.start(2, address, settings -> settings)) {
+        try (Server again = start(2, address)) {
             again.setPeers(one.member());
             awaitDelivery(one, again, 2);
             awaitDelivery(again, one, 3);
-            assertThat(one.link().connections()).isEqualTo(2);
+            assertThat(one.link().connections()).isEqualTo(before + 1);
         }
     }
 
     @Test
     @DisplayName("keeps its stream when the peer gets a wrong address, and reports that until it is corrected")
     void reportsAMistypedAddress() {
-        Server atWrongAddress = Server.start(2);
+        Server atWrongAddress = start(2);
         Member mistyped = atWrongAddress.member();
-        try (Server two = Server.start(2)) {
+        try (Server two = start(2)) {
             atWrongAddress.close();
             connectAndDeliverTo(two);
 
@@ -73,11 +79,11 @@ class LinkTest {
     @Test
     @DisplayName("follows its peer to a new address")
     void followsAChangedAddress() {
-        Server two = Server.start(2);
+        Server two = start(2);
         connectAndDeliverTo(two);
 
         two.close();
-        try (Server moved = Server.start(2)) {
+        try (Server moved = start(2)) {
             one.setPeers(moved.member());
 
             awaitDelivery(one, moved, 2);
@@ -88,7 +94,7 @@ class LinkTest {
     @Test
     @DisplayName("keeps its open stream when its peer's address changes")
     void keepsAnOpenStreamWhenTheAddressChanges() {
-        try (Server two = Server.start(2)) {
+        try (Server two = start(2)) {
             connectAndDeliverTo(two);
 
             one.setPeers(Member.of(2, Server.closedAddress()));
@@ -101,11 +107,11 @@ class LinkTest {
     @Test
     @DisplayName("stays up while idle, even if the peer has no link back")
     void staysUpWhenIdle() {
-        try (Server two = Server.start(2)) {
+        try (Server two = start(2)) {
             one.setPeers(two.member());
             awaitDelivery(one, two, 1);
 
-            await().during(Server.SILENCE_TIMEOUT.multipliedBy(6))
+            await().during(SILENCE_TIMEOUT.multipliedBy(6))
                     .atMost(Duration.ofSeconds(20))
                     .until(() -> one.link().connected() && one.link().connections() == 1);
 
@@ -171,7 +177,7 @@ class LinkTest {
     @Test
     @DisplayName("drops an oversized frame and keeps working")
     void dropsAnOversizedFrame() {
-        try (Server two = Server.start(2)) {
+        try (Server two = start(2)) {
             connectAndDeliverTo(two);
 
             one.send(TWO, Frames.sized(Lane.ENTRIES, 2, Frame.MAX_BYTES + 1));
@@ -185,7 +191,7 @@ class LinkTest {
     @Test
     @DisplayName("opens the bulk stream for the first snapshot chunk, and reopens it after a loss")
     void opensTheBulkStreamWhenNeeded() {
-        Server two = Server.start(2);
+        Server two = start(2);
         connectAndDeliverTo(two);
 
         one.send(TWO, Frames.sized(Lane.BULK, 2, 1 << 20));
@@ -193,7 +199,7 @@ class LinkTest {
 
         String address = two.transport.address();
         two.close();
-        try (Server again = Server.start(2, address, settings -> settings)) {
+        try (Server again = start(2, address)) {
             await().untilAsserted(() -> {
                 one.send(TWO, Frames.sized(Lane.BULK, 3, 1 << 20));
                 assertThat(again.hasReceived(3)).isTrue();
@@ -204,7 +210,7 @@ class LinkTest {
     @Test
     @DisplayName("survives a sender that is interrupted")
     void survivesAnInterruptedSender() throws InterruptedException {
-        try (Server two = Server.start(2)) {
+        try (Server two = start(2)) {
             connectAndDeliverTo(two);
 
             Thread interrupted = new Thread(() -> {
@@ -222,7 +228,7 @@ class LinkTest {
     @Test
     @DisplayName("counts its traffic")
     void countsTraffic() {
-        try (Server two = Server.start(2)) {
+        try (Server two = start(2)) {
             connectAndDeliverTo(two);
 
             await().until(() ->
@@ -235,7 +241,7 @@ class LinkTest {
     @Test
     @DisplayName("reports its state, queued bytes and round-trip time")
     void reportsItsStatus() throws IOException {
-        try (Server two = Server.start(2);
+        try (Server two = start(2);
                 SilentPeer silent = SilentPeer.neverResponding();
                 Server sender =
                         Server.start(3, settings -> settings.reconnect(Duration.ofHours(1), Duration.ofHours(1)))) {
@@ -279,6 +285,14 @@ class LinkTest {
         }
     }
 
+    private static Server start(long id) {
+        return start(id, "127.0.0.1:0");
+    }
+
+    private static Server start(long id, String address) {
+        return Server.start(id, address, settings -> settings.silenceTimeout(SILENCE_TIMEOUT));
+    }
+
     private void connectAndDeliverTo(Server two) {
         Server.connect(one, two);
         awaitDelivery(one, two, 1);
@@ -293,7 +307,7 @@ class LinkTest {
     @DisplayName("to an invalid address is logged, and does not affect other links")
     void ignoresAnInvalidAddress() {
         try (CapturedLog log = CapturedLog.ofWarnings();
-                Server two = Server.start(2)) {
+                Server two = start(2)) {
             one.setPeers(two.member(), Member.of(3, "nowhere"));
 
             awaitDelivery(one, two, 1);
