@@ -46,24 +46,27 @@ public final class PemFile {
     private static final Set<String> CERTIFICATE_LABELS = Set.of("CERTIFICATE", "PKCS7", DER);
 
     private final Path file;
+    private final byte[] bytes;
+    private final boolean incomplete;
     private final List<Block> blocks = new ArrayList<>();
 
     /** Splits the file's bytes into blocks. */
     public PemFile(Path file, byte[] bytes) throws IOException {
         this.file = file;
+        this.bytes = bytes.clone();
         String text = CredentialFile.text(bytes);
         if (bytes.length > 0 && bytes[0] == 0x30 && !text.contains("-----BEGIN ")) { // the tag of a SEQUENCE
             blocks.add(new Block(DER, bytes));
+            incomplete = false;
             return;
         }
         Matcher block = BLOCK.matcher(text);
         while (block.find()) {
             blocks.add(new Block(block.group(1).strip(), block.group(2)));
         }
-        if (BEGIN_LINE.matcher(block.replaceAll("\n")).find()) {
-            throw text.contains("Proc-Type: 4,ENCRYPTED")
-                    ? unusableKey(file)
-                    : new IOException(file + ": incomplete or malformed PEM block"); // the file may be half written
+        incomplete = BEGIN_LINE.matcher(block.replaceAll("\n")).find();
+        if (incomplete && !jdkFindsCertificates()) {
+            throw text.contains("Proc-Type: 4,ENCRYPTED") ? unusableKey(file) : incompleteBlock(file);
         }
         Matcher binary = BINARY_PART.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
         if (binary.find()) {
@@ -71,8 +74,17 @@ public final class PemFile {
         }
     }
 
+    /** Reads a file that is reloaded while it may be half written. Any incomplete block fails it, so that the old credentials stay in use. */
     public static PemFile read(Path file) throws IOException {
-        return new PemFile(file, CredentialFile.read(file));
+        PemFile read = new PemFile(file, CredentialFile.read(file));
+        if (read.incomplete) {
+            throw incompleteBlock(file);
+        }
+        return read;
+    }
+
+    private static IOException incompleteBlock(Path file) {
+        return new IOException(file + ": incomplete or malformed PEM block");
     }
 
     /** Returns at least one certificate. */
@@ -84,7 +96,7 @@ public final class PemFile {
                         .generateCertificates(new ByteArrayInputStream(block.bytes()))
                         .forEach(certificate -> found.add((X509Certificate) certificate));
             } catch (CertificateException | IllegalArgumentException e) {
-                if (CERTIFICATE_LABELS.contains(block.label())) {
+                if (CERTIFICATE_LABELS.contains(block.label()) && !jdkFindsCertificates()) {
                     throw new IOException(file + ": malformed certificate", e);
                 }
             }
@@ -93,6 +105,17 @@ public final class PemFile {
             throw new IOException(file + ": no certificate found (BEGIN CERTIFICATE)");
         }
         return List.copyOf(found);
+    }
+
+    /** The JDK skips some flawed blocks, such as indented ones. They must not fail a file that other Java programs can use. */
+    private boolean jdkFindsCertificates() {
+        try {
+            return !CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(bytes))
+                    .isEmpty();
+        } catch (CertificateException e) {
+            return false;
+        }
     }
 
     /** Returns the encoding of the first private key. */

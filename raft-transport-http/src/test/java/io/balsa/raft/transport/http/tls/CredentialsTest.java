@@ -259,6 +259,17 @@ class CredentialsTest {
         assertThatThrownBy(() -> PemFile.read(file)).hasMessageContaining("incomplete or malformed PEM block");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"MIIB", "...\n-----END CERTIFICATE-----", "paste it here\n-----END CERTIFICATE-----"})
+    @DisplayName("may have a flawed block that the JDK skips, unless they are reloaded")
+    void mayHaveIndentedFlaws(String rest) throws IOException {
+        String flawed = ("-----BEGIN CERTIFICATE-----\n" + rest).indent(2);
+        Path file = Files.writeString(
+                directory.resolve("flawed"), flawed + Files.readString(issued.certificateFile()) + flawed);
+
+        assertThat(new PemFile(file, Files.readAllBytes(file)).certificates()).containsExactly(issued.certificate());
+    }
+
     @Test
     @DisplayName("have their trusted CAs logged by the transport")
     void logsTheAuthorities() throws GeneralSecurityException, IOException {
