@@ -273,7 +273,10 @@ public final class RaftConfig {
         return set.resultsVersion;
     }
 
-    /** All settings by their names, in the order of {@link #toString}. Snapshot settings that adapt appear as {@code unset}. */
+    /**
+     * All settings by their names, in the order of {@link #toString}. A snapshot setting that adapts has its accessor's number here, and is
+     * {@code unset} in {@code toString}.
+     */
     public Map<String, String> toMap() {
         return set.toMap();
     }

@@ -220,6 +220,8 @@ final class RaftSettings implements Cloneable {
 
     @Override
     public String toString() {
-        return toMap().entrySet().stream().map(Object::toString).collect(Collectors.joining(", ", "RaftConfig[", "]"));
+        Map<String, String> logged = new LinkedHashMap<>(toMap());
+        logged.put("snapshots", snapshots.toLogString());
+        return logged.entrySet().stream().map(Object::toString).collect(Collectors.joining(", ", "RaftConfig[", "]"));
     }
 }

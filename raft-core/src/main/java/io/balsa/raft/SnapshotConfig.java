@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
 
 /**
  * When a node takes snapshots and how it sends them. Part of {@link RaftConfig}; immutable and validated when built.
@@ -142,18 +143,22 @@ public final class SnapshotConfig {
         return compress;
     }
 
-    /** Shows a setting that adapts as {@code unset}, because no value that you could set behaves like its default. */
     @Override
     public String toString() {
-        return "SnapshotConfig[" + adaptive("everyEntries", everyEntries) + ", " + adaptive("everyBytes", everyBytes)
-                + ", "
-                + adaptive("trailingEntries", trailingEntries) + ", pieceBytes=" + chunkBytes + ", bytesPerSecond="
-                + bytesPerSecond + ", compress="
-                + compress + ", " + adaptive("minLogPercent", minLogPercent) + "]";
+        return describe((setting, value) -> setting + "=" + value);
     }
 
-    private String adaptive(String setting, long value) {
-        return setting + "=" + (explicitSettings.contains(setting) ? Long.toString(value) : "unset");
+    /** Shows a setting that adapts as {@code unset}, because no value that an operator could copy behaves like its default. */
+    String toLogString() {
+        return describe((setting, value) -> setting + "=" + (explicitSettings.contains(setting) ? value : "unset"));
+    }
+
+    private String describe(BiFunction<String, Number, String> adaptive) {
+        return "SnapshotConfig[" + adaptive.apply("everyEntries", everyEntries)
+                + ", " + adaptive.apply("everyBytes", everyBytes)
+                + ", " + adaptive.apply("trailingEntries", trailingEntries)
+                + ", pieceBytes=" + chunkBytes + ", bytesPerSecond=" + bytesPerSecond + ", compress=" + compress
+                + ", " + adaptive.apply("minLogPercent", minLogPercent) + "]";
     }
 
     /** Collects settings, each documented at its accessor. Not thread-safe. */

@@ -151,7 +151,7 @@ class MemoryBudgetTest {
 
         assertThat(ofHeap(64 * MIB).snapshots(snapshots).build().snapshots())
                 .hasToString("SnapshotConfig[everyEntries=1, everyBytes=2, trailingEntries=3, pieceBytes=349525,"
-                        + " bytesPerSecond=4, compress=true, minLogPercent=unset]");
+                        + " bytesPerSecond=4, compress=true, minLogPercent=100]");
     }
 
     @ParameterizedTest

@@ -52,9 +52,19 @@ class RaftConfigTest {
                 .minLogPercent(defaults.minLogPercent())
                 .build();
 
-        assertThat(RaftConfig.builder().snapshots(set).build().toMap().get("snapshots"))
+        assertThat(RaftConfig.builder().snapshots(set).build().toString())
                 .contains(
                         "everyEntries=100000,", "everyBytes=67108864,", "trailingEntries=10000,", "minLogPercent=100]");
+    }
+
+    @Test
+    @DisplayName("keep the numbers of adaptive snapshot settings in their map, which programs parse")
+    void mapHasNumbers() {
+        assertThat(onALargeHeap().toMap())
+                .containsEntry(
+                        "snapshots",
+                        "SnapshotConfig[everyEntries=100000, everyBytes=67108864, trailingEntries=10000, pieceBytes=1048576,"
+                                + " bytesPerSecond=67108864, compress=false, minLogPercent=100]");
     }
 
     private static RaftConfig onALargeHeap() {
