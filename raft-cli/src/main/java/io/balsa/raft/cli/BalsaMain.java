@@ -7,6 +7,7 @@ import io.balsa.raft.cli.coordination.LockCommands;
 import io.balsa.raft.cli.host.GroupCommands;
 import io.balsa.raft.cli.host.HostCommands;
 import io.balsa.raft.cli.verify.VerifyCommand;
+import io.balsa.raft.version.Release;
 import java.io.File;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -17,7 +18,7 @@ import picocli.CommandLine.ScopeType;
         name = "balsa",
         description = "Diagnoses, administers, backs up and restores any service built on Balsa.",
         mixinStandardHelpOptions = true,
-        version = "balsa 0.1.0",
+        versionProvider = BalsaMain.Version.class,
         scope = ScopeType.INHERIT,
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
@@ -58,5 +59,12 @@ public final class BalsaMain extends MainCommand implements Survey.Discovering {
                 return super.parseArgs(args);
             }
         });
+    }
+
+    static final class Version implements CommandLine.IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"balsa 0.1.0 (" + Release.name() + ")"};
+        }
     }
 }

@@ -51,6 +51,15 @@ class BalsaMainTest {
     }
 
     @Test
+    @DisplayName("names its release, also after a command")
+    void namesItsRelease() {
+        for (List<String> line : List.of(List.of("--version"), List.of("status", "-V"), List.of("key", "list", "-V"))) {
+            assertThat(InProcess.run(BalsaMain.commandLine(), line).succeeded().out())
+                    .matches("balsa \\S+ \\(release [1-9]\\d*\\)\\R");
+        }
+    }
+
+    @Test
     @Tag("long")
     @DisplayName("diagnoses it from one address, replaces a dead node through a follower, and upgrades it")
     void operates() throws Exception {

@@ -31,6 +31,7 @@ import io.balsa.raft.runtime.telemetry.Meter;
 import io.balsa.raft.runtime.telemetry.StateMeter;
 import io.balsa.raft.runtime.telemetry.StoppedView;
 import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.version.Release;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -186,10 +187,11 @@ final class NodeLifecycle {
     private void logStart(StoredState stored, RunningNode node) {
         parts.log()
                 .info(
-                        "term={} last={} starting with {}",
+                        "term={} last={} starting with {}, on Balsa {}",
                         stored.hardState().currentTerm(),
                         stored.last(),
-                        placement.isShared() ? "the settings of its host" : parts.config());
+                        placement.isShared() ? "the settings of its host" : parts.config(),
+                        Release.name());
         AddressReport.warnAtStart(parts, node.status(), node.replica.peers.move());
         node.replica.commits.contradiction().ifPresent(problem -> parts.log().error("{}", problem.sentence()));
     }
@@ -387,7 +389,8 @@ final class NodeLifecycle {
     // --- the current state ---
 
     /** The node, running or stopped; null if it was never started. */
-    @Nullable RunningNode running() {
+    @Nullable
+    RunningNode running() {
         return running;
     }
 

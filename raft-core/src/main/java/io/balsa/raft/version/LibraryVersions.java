@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The check that all Balsa libraries of an application have one version. The libraries share internal packages, so a mix
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A library's version is the Maven metadata in the jar from which its classes load. A shadowed copy therefore does not
  * count. Neither does a library without metadata, as in a class directory or in a merged jar that dropped the metadata.
+ *
+ * <p>Several {@linkplain Release releases} have the same version. Such a mix has always started, and may work, so it is only logged.
  *
  * <p>Other versions of raft-remote call this class, so it must keep its name and package.
  */
@@ -64,14 +67,19 @@ public final class LibraryVersions {
 
     static void requireSameIn(ClassLoader loader) {
         Set<String> versions = new HashSet<>();
+        Set<Integer> releases = new HashSet<>();
         List<String> found = new ArrayList<>();
         for (Library library : LIBRARIES) {
             URL classFile = loader.getResource(library.classFile());
-            String version = classFile == null ? null : versionOf(library, classFile);
+            String version =
+                    property(library, classFile, "maven/io.balsa/" + library.artifact() + "/pom.properties", "version");
             if (version != null) {
+                int release = releaseOf(library, classFile);
                 versions.add(version);
+                releases.add(release);
                 String location = String.valueOf(classFile).replace("!/" + library.classFile(), "");
-                found.add(library.artifact() + " " + version + " (" + location + ")");
+                found.add(library.artifact() + " " + version + " (" + location + ") of release "
+                        + (release == 0 ? "6 or earlier" : release));
             }
         }
         if (versions.size() > 1) {
@@ -79,20 +87,45 @@ public final class LibraryVersions {
                     "The Balsa libraries have different versions: " + String.join(", ", found)
                             + ". They share internal packages, so give them all one version: import io.balsa:raft-bom in your build.");
         }
+        if (releases.size() > 1) {
+            LoggerFactory.getLogger(LibraryVersions.class)
+                    .error(
+                            "The Balsa libraries have different versions: {}. They share internal packages, so any call may fail."
+                                    + " Install all of them from one release, and rebuild the application.",
+                            String.join(", ", found));
+        }
     }
 
-    private static @Nullable String versionOf(Library library, URL classFile) {
+    static int releaseOfCore() {
+        Library core = LIBRARIES.get(0);
+        return releaseOf(core, LibraryVersions.class.getResource("/" + core.classFile()));
+    }
+
+    /** Returns 0 if the library names no release. */
+    private static int releaseOf(Library library, @Nullable URL classFile) {
+        String release = property(library, classFile, "balsa/" + library.artifact() + "/release.properties", "release");
+        try {
+            return release == null ? 0 : Integer.parseInt(release);
+        } catch (NumberFormatException e) {
+            return 0; // an IDE has copied the file without filling it in
+        }
+    }
+
+    /** Reads a file below {@code META-INF} of the jar or directory that holds the class file. */
+    private static @Nullable String property(Library library, @Nullable URL classFile, String file, String key) {
+        if (classFile == null) {
+            return null;
+        }
         // A relative URL keeps the handler of a nested jar, and is also right after a build has relocated the classes.
         String root = "../".repeat(library.classFile().split("/", -1).length - 1);
         try {
-            URL metadata =
-                    new URL(classFile, root + "META-INF/maven/io.balsa/" + library.artifact() + "/pom.properties");
+            URL metadata = new URL(classFile, root + "META-INF/" + file);
             URLConnection connection = metadata.openConnection();
             connection.setUseCaches(false); // a cached jar would stay open after the application is undeployed
             try (InputStream in = connection.getInputStream()) {
                 Properties properties = new Properties();
                 properties.load(in);
-                return properties.getProperty("version");
+                return properties.getProperty(key);
             }
         } catch (IOException | RuntimeException e) {
             return null; // no metadata, or a loader whose URLs cannot address it

@@ -121,6 +121,12 @@ class HostEndpointTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"/host", "/health?group=0"})
+    void namesTheRelease(String path) throws Exception {
+        assertThat(send(endpoint, "read", "GET " + path)).containsPattern("\"release\": ?[1-9]");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"/stats", "/health", "/health/ready", "/admin/members", "/ui/", "/ui/stream"})
     void tellsUnknownFromDeleted(String path) throws Exception {
         assertThat(send(endpoint, "read", "GET " + path + "?group=9"))

@@ -78,8 +78,10 @@ class PackagedJarIT {
                         "io/balsa/raft/remote/shaded/jetty/server/Server.class",
                         "META-INF/licenses/jetty/LICENSE",
                         "META-INF/licenses/jetty/NOTICE")
-                .allMatch(name -> name.matches("io/balsa/raft/remote/.*|module-info.class"
-                        + "|META-INF/(MANIFEST.MF|LICENSE|licenses/.*|maven/.*|services/io.balsa.raft.remote.*)"));
+                .allMatch(
+                        name -> name.matches(
+                                "io/balsa/raft/remote/.*|module-info.class"
+                                        + "|META-INF/(MANIFEST.MF|LICENSE|balsa/raft-remote/release.properties|licenses/.*|maven/.*|services/io.balsa.raft.remote.*)"));
         assertThat(BundledTerms.problemsOf(file)).isEmpty();
     }
 

@@ -5,6 +5,7 @@ import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.version.Release;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ record RaftHealthReport(String status, Map<String, Object> details) {
         RaftStatus status = node.status();
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("id", status.identity().node().value());
+        details.put("release", Release.number());
         details.put("role", status.role());
         details.put("term", status.term());
         details.put("commitIndex", status.commitIndex());
@@ -43,6 +45,7 @@ record RaftHealthReport(String status, Map<String, Object> details) {
         HostStatus status = host.status();
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("id", host.identity().node().value());
+        details.put("release", Release.number());
         details.put("groups", status.groups());
         details.put("leaders", status.leaders());
         details.put("leaderless", status.leaderless());

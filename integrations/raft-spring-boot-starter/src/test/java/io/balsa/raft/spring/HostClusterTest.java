@@ -12,6 +12,7 @@ import io.balsa.raft.fixtures.Ports;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.version.Release;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.URI;
@@ -165,7 +166,10 @@ class HostClusterTest {
         for (int id : applications.keySet()) {
             PATIENTLY.untilAsserted(() -> {
                 assertThat(health(id).getStatus()).isEqualTo(Status.UP);
-                assertThat(health(id).getDetails()).containsEntry("groups", 3).containsEntry("leaderless", 0);
+                assertThat(health(id).getDetails())
+                        .containsEntry("release", Release.number())
+                        .containsEntry("groups", 3)
+                        .containsEntry("leaderless", 0);
                 assertThat(bean(id, MeterRegistry.class)
                                 .get("raft_host_groups")
                                 .gauge()

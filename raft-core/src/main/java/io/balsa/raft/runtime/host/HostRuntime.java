@@ -26,6 +26,7 @@ import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.runtime.telemetry.CommandLimit;
 import io.balsa.raft.runtime.telemetry.Durations;
 import io.balsa.raft.transport.TransportException;
+import io.balsa.raft.version.Release;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -98,7 +99,12 @@ public final class HostRuntime implements RaftHost, CommandLimit, Durations.Sour
                 groups.openStored();
                 upkeep.start();
                 control.run(seams.scheduler(), this::onFailure, ended -> {});
-                parts.log().info("started {} groups with {}", groups.opened().size(), parts.config());
+                parts.log()
+                        .info(
+                                "started {} groups with {}, on Balsa {}",
+                                groups.opened().size(),
+                                parts.config(),
+                                Release.name());
                 Optional.ofNullable(failure.get()).ifPresent(this::stopAfter); // a worker failed meanwhile
             } catch (Throwable e) {
                 failure.compareAndSet(null, e);

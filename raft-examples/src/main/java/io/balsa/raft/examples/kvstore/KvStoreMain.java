@@ -7,6 +7,7 @@ import io.balsa.raft.examples.kvstore.cli.ServerCommand;
 import io.balsa.raft.examples.kvstore.demo.DemoCommand;
 import io.balsa.raft.examples.kvstore.server.KvServer;
 import io.balsa.raft.examples.kvstore.server.ServerSettings;
+import io.balsa.raft.version.Release;
 import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -18,7 +19,7 @@ import picocli.CommandLine.ScopeType;
         name = "kvstore",
         description = "A replicated key-value store, the example of the Balsa Raft library.",
         mixinStandardHelpOptions = true,
-        version = "kvstore, part of Balsa 0.1.0",
+        versionProvider = KvStoreMain.Version.class,
         scope = ScopeType.INHERIT,
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
@@ -78,5 +79,12 @@ public final class KvStoreMain extends MainCommand {
             }
         };
         return complete(new KvCommandLine(new KvStoreMain(), factory));
+    }
+
+    static final class Version implements CommandLine.IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"kvstore, part of Balsa 0.1.0 (" + Release.name() + ")"};
+        }
     }
 }

@@ -11,6 +11,7 @@ import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Response;
 import io.balsa.raft.remote.http.Route;
 import io.balsa.raft.transport.http.LinkStatus;
+import io.balsa.raft.version.Release;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -74,6 +75,7 @@ public final class HealthApi {
         RaftStatus status = node.status();
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         ClusterIdentity.describe(node, json);
+        json.put("release", Release.number());
         json.put("live", health.live());
         json.put("ready", health.ready());
         json.put("role", status.role().name().toLowerCase(Locale.ROOT));

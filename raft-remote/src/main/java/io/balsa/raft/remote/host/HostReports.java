@@ -19,6 +19,7 @@ import io.balsa.raft.remote.http.Request;
 import io.balsa.raft.remote.http.Response;
 import io.balsa.raft.remote.http.Route;
 import io.balsa.raft.transport.http.LinkStatus;
+import io.balsa.raft.version.Release;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -70,6 +71,7 @@ public final class HostReports {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("id", groups.self().value());
         json.put("cluster", groups.cluster());
+        json.put("release", Release.number());
         json.put("live", health.live());
         json.put("ready", health.ready());
         json.put("totals", host.status());
