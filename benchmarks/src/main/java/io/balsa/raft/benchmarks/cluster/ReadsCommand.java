@@ -13,11 +13,17 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
-/** {@code reads}: reads at the leader in a closed loop. */
+/** {@code reads}: one application thread in the leader's process keeps reads outstanding. */
 @Command(name = "reads", description = "Closed-loop reads on the leader. There is no null replication baseline.")
 public final class ReadsCommand implements Callable<Integer> {
+
+    @Option(names = "--subjects", split = ",", description = "Subjects to compare: those of Balsa and SOFAJRaft.")
+    private List<Subject> subjects = List.of(Subject.BALSA);
 
     @Option(names = "--policy", split = ",", description = "Read policies: ${COMPLETION-CANDIDATES}.")
     private List<ReadPolicy> policies = List.of(ReadPolicy.values());
@@ -35,16 +41,36 @@ public final class ReadsCommand implements Callable<Integer> {
     @Mixin
     private ProcessOptions processes = new ProcessOptions();
 
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
+        subjects.forEach(this::check);
         List<LoadOrder> orders = new ArrayList<>();
         for (ReadPolicy policy : policies) {
-            Set<NodeOption> nodeOptions = policy == ReadPolicy.LEASE ? Set.of(NodeOption.LEASE_READS) : Set.of();
+            Set<NodeOption> nodeOptions = policy == ReadPolicy.LEASE
+                    ? Set.of(NodeOption.MANY_READS, NodeOption.LEASE_READS)
+                    : Set.of(NodeOption.MANY_READS);
             for (int reads : concurrency) {
                 Setting setting = Setting.of("policy", Labels.of(policy)).and("concurrency", reads);
                 orders.add(new LoadOrder(setting, Operation.READ, "reads " + reads + " " + policy, nodeOptions));
             }
         }
-        return new ClusterBenchmark(List.of(Contender.of(Subject.BALSA)), rounds, processes).run(orders);
+        return new ClusterBenchmark(Contender.of(subjects), rounds, processes).run(orders);
+    }
+
+    private void check(Subject subject) {
+        if (subject.isBalsa()) {
+            return;
+        }
+        if (!subject.isOtherLibrary() || !subject.runsReads()) {
+            throw new ParameterException(spec.commandLine(), subject + " has no comparable reads");
+        }
+        if (policies.contains(ReadPolicy.LOCAL)) {
+            throw new ParameterException(
+                    spec.commandLine(), subject + " has no local reads; pass --policy linearizable,lease");
+        }
     }
 }

@@ -120,7 +120,7 @@ public final class Conversation {
         int number = Integer.parseInt(words[1]);
         if (words[0].equals("reads")) {
             ReadPolicy policy = ReadPolicy.valueOf(words[2]);
-            return new ClosedLoop(number, () -> server.read(policy));
+            return LoadKind.ASYNC.create(number, () -> server.read(policy));
         }
         byte[] command = command(Integer.parseInt(words[2]));
         LoadKind kind = words[0].equals("commits") ? LoadKind.CALLBACKS : LoadKind.valueOf(words[3]);

@@ -22,6 +22,8 @@ public enum NodeOption {
     FORWARDING,
     /** A peer starts without groups, and with settings for many. */
     MANY_GROUPS,
+    /** A peer has the settings for many outstanding reads. */
+    MANY_READS,
     /** The leader refuses commands beyond a queue of one second. A peer assumes 10 ms per command. */
     QUEUE_LIMIT,
     /** The JVM logs its JIT compilations to a file. */

@@ -15,6 +15,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
@@ -54,6 +55,13 @@ final class JraftServer implements Server {
     /** One second of work at 10 ms per command. */
     private static final int LIMITED_TASKS = 100;
 
+    /** The reads that one round of heartbeats may confirm. The default of 32 would take many rounds where Balsa takes one. */
+    private static final int READ_BATCH = 1024;
+
+    /** Spares the library a timer task for each read. */
+    private static final long NO_TIMEOUT = -1;
+
+    private final long readTimeoutMillis;
     private final ApplyCost cost = new ApplyCost();
     private final Semaphore permits = new Semaphore(LIMITED_TASKS);
     private final ServerSetup setup;
@@ -75,6 +83,7 @@ final class JraftServer implements Server {
 
     JraftServer(ServerSetup setup, Optional<SharedCertificate> tls) throws IOException {
         this.setup = setup;
+        readTimeoutMillis = setup.options().contains(NodeOption.MANY_READS) ? NO_TIMEOUT : Arrivals.DEADLINE.toMillis();
         tls.ifPresent(JraftServer::enableTls);
         voters = setup.ports().stream().map(port -> new PeerId(LOOPBACK, port)).toList();
         self = voters.get(setup.id() - 1);
@@ -124,6 +133,12 @@ final class JraftServer implements Server {
         raft.setSync(true);
         raft.setSyncMeta(true);
         raft.setOpenStatistics(false);
+        if (setup.options().contains(NodeOption.MANY_READS)) {
+            raft.setApplyBatch(READ_BATCH);
+        }
+        if (setup.options().contains(NodeOption.LEASE_READS)) {
+            raft.setReadOnlyOptions(ReadOnlyOption.ReadOnlyLeaseBased);
+        }
         groups.add(RaftServiceFactory.createAndInitRaftNode(group, self, options));
     }
 
@@ -164,11 +179,11 @@ final class JraftServer implements Server {
         return result;
     }
 
-    /** Always linearizable. */
+    /** The node's options decide between a round of heartbeats and the lease, whatever the policy. */
     @Override
     public CompletableFuture<?> read(ReadPolicy policy) {
         CompletableFuture<Status> result = new CompletableFuture<>();
-        groups.get(0).readIndex(new byte[0], new ReadIndexClosure(Arrivals.DEADLINE.toMillis()) {
+        groups.get(0).readIndex(new byte[0], new ReadIndexClosure(readTimeoutMillis) {
             @Override
             public void run(Status status, long index, byte[] context) {
                 complete(result, status);
