@@ -28,7 +28,15 @@ record Origin(String machine, String commit, String built) {
     }
 
     String inWords() {
-        return (hasCommit() ? "commit `" + commit + "` (built " + built + ")" : "unrecorded commits") + ", on "
-                + machine;
+        return commitInWords() + (hasCommit() ? " (built " + built + ")" : "") + ", on " + machine;
+    }
+
+    /** The line below a table. */
+    String caption() {
+        return "*Measured at " + commitInWords() + " on " + processor() + ".*\n\n";
+    }
+
+    private String commitInWords() {
+        return hasCommit() ? "commit `" + commit + "`" : "unrecorded commits";
     }
 }

@@ -1,8 +1,8 @@
 package io.balsa.raft.benchmarks.page;
 
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,22 +22,30 @@ final class Readme {
         Optional<Run> zones = results.plottedIn(Chart.ZONES);
         Optional<Run> groups = results.named(Run.GROUPS);
         Optional<Run> failover = results.of(Scenario.FAILOVER);
-        List<String> machines = Stream.of(peak, zones, groups, failover)
-                .flatMap(Optional::stream)
-                .map(run -> run.origin().processor())
-                .distinct()
-                .toList();
-        return "Three nodes share " + String.join(" or ", machines) + ", and sync every 256-byte command to disk.\n\n"
+        String processor = peak.orElseThrow().origin().processor();
+        return "Three nodes share " + processor
+                + ", and sync every command to disk. A command is 256 raw bytes unless stated.\n\n"
                 + Stream.of(
                                 peak.flatMap(Readme::peak),
-                                zones.flatMap(Readme::zones),
-                                groups.flatMap(Readme::groups),
-                                failover.flatMap(Readme::failover))
+                                figure(results.of(Scenario.SERVICE_RATES), ServiceText::headline, processor),
+                                figure(zones, Readme::zones, processor),
+                                figure(groups, Readme::groups, processor),
+                                figure(failover, Readme::failover, processor))
                         .flatMap(Optional::stream)
                         .collect(Collectors.joining("\n- ", "- ", "\n\n"))
                 + Chart.PEAK.markdown(DOCS + "/")
                 + "Bars are medians, black lines are the range of the rounds, and `null` is replication without Raft.\n"
                 + "See [all results and the method](" + DOCS + "/performance.md).\n\n";
+    }
+
+    /** A figure from another processor than the one in the first sentence names its own. */
+    private static Optional<String> figure(
+            Optional<Run> source, Function<Run, Optional<String>> text, String usualProcessor) {
+        String remark = source.map(run -> run.origin().processor())
+                .filter(processor -> !processor.equals(usualProcessor))
+                .map(processor -> " This run used " + processor + ".")
+                .orElse("");
+        return source.flatMap(text).map(sentences -> sentences + remark);
     }
 
     private static Optional<String> peak(Run run) {

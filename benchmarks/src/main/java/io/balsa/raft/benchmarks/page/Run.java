@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,9 +32,12 @@ import tools.jackson.databind.node.ObjectNode;
 record Run(String command, Origin origin, String work, String baseline, List<Row> rows, List<String> omitted) {
 
     static final String REMOTE = "remote";
+    static final String TLS_COST = "cluster tls-cost";
+    static final String LARGE_WITH_PEERS = "cluster large";
     static final String GROUPS = "groups throughput against a one-group host";
 
     static final String RATE = "commits/s";
+    static final String READ_RATE = "reads/s";
     static final String USEFUL = "useful commits/s";
     static final String APPLIED = "s until applied everywhere";
     static final String P50 = "p50 us";
@@ -42,7 +46,7 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
     static final String ALLOCATED = "bytes allocated/commit, leader";
     static final String ALLOCATED_BY_ALL = "bytes allocated/commit, all";
 
-    static final List<String> REQUEST_FIGURES = List.of(P50, P99, RATE, "reads/s");
+    static final List<String> REQUEST_FIGURES = List.of(P50, P99, RATE, READ_RATE);
     static final List<String> TRANSFER_FIGURES =
             List.of("Mbit/s", "% resent", "write p50 ms", "write p99 ms", "write p50 before ms");
 
@@ -66,6 +70,8 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
             "commands per group",
             "signal",
             "state MiB",
+            "rows",
+            "heap MB",
             "leaseReads",
             "contenders",
             "pause us",
@@ -76,6 +82,9 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
             List.of("subject", SLOWEST, FASTEST, SPREAD, CALIBRATED, Rounds.DISTURBED, Rounds.FAILED_TRIES);
     private static final List<String> PARTS = List.of(
             "throughput against a one-group host",
+            "rates",
+            "snapshots",
+            "restore",
             "burst",
             "slow-leader",
             "idle",
@@ -103,6 +112,16 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
         /** NaN if it was not measured. */
         double value(String name) {
             return fields.path(name).asDouble(Double.NaN);
+        }
+
+        /** The name of the figure that counts this load's requests. */
+        String rateName() {
+            return fields.has(READ_RATE) ? READ_RATE : RATE;
+        }
+
+        /** Empty unless this is a load of {@code reads}. */
+        String policy() {
+            return fields.path("policy").asString("");
         }
 
         boolean isOpenLoop() {
@@ -233,8 +252,10 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
                                 row.payloadBytes() >= MIB && row.subject().equals("balsa"))) {
             return " huge";
         }
+        Set<String> subjects = rows.stream().map(Row::subject).collect(Collectors.toSet());
+        String tls = subjects.equals(Set.of("balsa", "balsa-tls")) ? " tls-cost" : " tls";
         return (rows.stream().anyMatch(row -> row.payloadBytes() > PAYLOAD_BYTES) ? " large" : "")
-                + (rows.stream().anyMatch(Row::usesTls) ? " tls" : "")
+                + (rows.stream().anyMatch(Row::usesTls) ? tls : "")
                 + (kinds.equals(List.of("virtual")) ? " virtual" : "");
     }
 
@@ -253,8 +274,9 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
             standard &= allowsLarge ? row.payloadBytes() >= PAYLOAD_BYTES : row.payloadBytes() == PAYLOAD_BYTES;
             boolean otherBuild = row.subject().contains("@");
             boolean failed = facts.path(Report.FAILED_SUBJECTS).has(row.subject());
-            if (median instanceof ObjectNode fields && fields.has(figures.get(0)) && !otherBuild && !failed) {
-                summarize(report.path("rounds"), fields, figures.get(0));
+            String main = command.equals(Scenario.SERVICE_RATES.command()) ? row.rateName() : figures.get(0);
+            if (median instanceof ObjectNode fields && fields.has(main) && !otherBuild && !failed) {
+                summarize(report.path("rounds"), fields, main);
                 Stream<String> curve = row.curveSeconds().mapToObj(RateCurve::point);
                 rows.add(new Row(
                         fields.retain(Stream.concat(kept.stream(), curve).toList())));
@@ -362,6 +384,10 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
             case "zones cluster" -> "Zones";
             case "overload burst" -> "Overload";
             case CLUSTER, "cluster tls" -> "Peak rate";
+            case TLS_COST -> "The cost of TLS";
+            case "service rates", "service snapshots", "service restore" -> "The tutorial's service";
+            case "reads" -> "Reads";
+            case LARGE_WITH_PEERS -> "Large commands beside other libraries";
             case REMOTE -> "Remote client";
             case GROUPS -> "Many groups";
             case "cluster huge" -> "Large commands";
@@ -410,7 +436,7 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
     }
 
     Optional<Row> fastestPeer(Row own) {
-        return peers(own).max(Comparator.comparingDouble(peer -> peer.value(RATE)));
+        return peers(own).max(Comparator.comparingDouble(peer -> peer.value(peer.rateName())));
     }
 
     /** A row's setting in words. */

@@ -1,6 +1,7 @@
 package io.balsa.raft.benchmarks.page;
 
 import io.balsa.raft.benchmarks.report.RateCurve;
+import io.balsa.raft.benchmarks.report.Rounds;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -30,7 +31,10 @@ enum Scenario {
                     "% of time OVERLOADED",
                     "% of time all ready")),
     SLOW_LEADER("overload slow-leader", List.of(Run.USEFUL, "seconds to full service", "elections")),
-    READS("reads", List.of("reads/s", Run.P50, Run.P99)),
+    READS("reads", List.of(Run.READ_RATE, Run.P50, Run.P99, Rounds.JIT_PERCENT)),
+    SERVICE_RATES("service rates", List.of(Run.RATE, Run.READ_RATE, Run.P50, Run.P99, Run.CPU, Rounds.JIT_PERCENT)),
+    SERVICE_SNAPSHOTS("service snapshots", List.of("slowest capture ms", "failed requests", "elections", "max us")),
+    SERVICE_RESTORE("service restore", List.of("rows restored", "restore ms", "live heap MiB")),
     FAILOVER("failover", List.of("first commit ms")),
     RESTART("restart", List.of("first commit ms")),
     IDLE_HOSTS("groups idle", List.of("heap KiB/replica", "live heap MiB", "% of a core", "Java threads")),

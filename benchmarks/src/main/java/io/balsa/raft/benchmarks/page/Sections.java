@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The generated Markdown of the page. A section without results is absent. */
 final class Sections {
@@ -29,8 +30,18 @@ final class Sections {
             take no snapshots. By default, Balsa recycles its log's segments.
 
             """;
+    private static final String TLS = """
+            Both subjects have Balsa's default settings, and `balsa-tls` adds mutual TLS between the nodes.
+
+            """;
+    private static final String READS = """
+            One thread reads in the leader's process, in plaintext and without writes. The query is trivial, so these rates show only the cost of the
+            protocol. A linearizable read waits for a round of heartbeats, and a lease read does not. SOFAJRaft is
+            [tuned for this load](../../benchmarks/README.md#peers).
+
+            """;
     private static final String REMOTE = """
-            From here on, Balsa runs in plaintext with its default settings. These rates cannot be compared with the peak rates above.
+            From here on, Balsa runs in plaintext, and with its default settings unless the subject is `balsa-growing`.
 
             """;
     private static final String GROUPS = """
@@ -55,10 +66,17 @@ final class Sections {
         return "## Results\n\n" + Summary.of(results) + LEGEND
                 + plot("Latency across zones", ZONES, Chart.ZONES, Sections::latencies)
                 + plot("Useful work under overload", OVERLOAD, Chart.OVERLOAD, run -> "")
-                + plot("Peak rate", PEAK, Chart.PEAK, Sections::peakRates)
+                + plot("Peak rate", PEAK, Chart.PEAK, run -> rates(run) + stillCompiling(run))
+                + section("The cost of TLS", results.named(Run.TLS_COST), run -> TLS + rates(run) + stillCompiling(run))
+                + service()
+                + section("Reads", results.of(Scenario.READS), Sections::reads)
                 + section("Remote client", results.named(Run.REMOTE), run -> REMOTE + rates(run))
                 + section("Many groups", results.named(Run.GROUPS), Sections::groups)
                 + largeCommands()
+                + section(
+                        "Large commands beside other libraries",
+                        results.named(Run.LARGE_WITH_PEERS),
+                        Sections::bandwidths)
                 + recovery()
                 + conditions();
     }
@@ -67,10 +85,62 @@ final class Sections {
         return section(title, results.plottedIn(chart), run -> introduction + chart.markdown("") + table.apply(run));
     }
 
-    private static String section(String title, Optional<Run> source, Function<Run, String> text) {
+    private String section(String title, Optional<Run> source, Function<Run, String> text) {
         return source.filter(run -> !run.rows().isEmpty())
-                .map(run -> heading(title) + text.apply(run))
+                .map(run -> heading(title) + text.apply(run) + captions(Stream.of(run)))
                 .orElse("");
+    }
+
+    private String section(String title, String text, Scenario... sources) {
+        return text.isEmpty()
+                ? ""
+                : heading(title)
+                        + text
+                        + captions(Stream.of(sources).map(results::of).flatMap(Optional::stream));
+    }
+
+    /** Empty if the page's first sentence names the origin of all results. */
+    private String captions(Stream<Run> runs) {
+        return results.haveOneOrigin()
+                ? ""
+                : runs.map(run -> run.origin().caption()).distinct().collect(Collectors.joining());
+    }
+
+    private String service() {
+        String text = results.of(Scenario.SERVICE_RATES)
+                        .map(run -> ServiceText.rates(run) + stillCompiling(run))
+                        .orElse("")
+                + results.of(Scenario.SERVICE_SNAPSHOTS)
+                        .map(ServiceText::snapshots)
+                        .orElse("")
+                + results.of(Scenario.SERVICE_RESTORE).map(ServiceText::restore).orElse("");
+        return section(
+                "The tutorial's service",
+                text,
+                Scenario.SERVICE_RATES,
+                Scenario.SERVICE_SNAPSHOTS,
+                Scenario.SERVICE_RESTORE);
+    }
+
+    private static String reads(Run run) {
+        return READS
+                + Table.of(
+                        "Reads/s (range of rounds)",
+                        run,
+                        row -> row.policy() + ", " + row.loadInWords(),
+                        row -> Table.code(row.subject()),
+                        row -> Table.withRange(row, Run.READ_RATE))
+                + stillCompiling(run);
+    }
+
+    private static String bandwidths(Run run) {
+        return Table.of(
+                        "MiB/s (range of rounds)",
+                        run,
+                        row -> Table.code(row.subject()),
+                        row -> Table.significant(row.payloadBytes() / 1024.0) + " KiB, " + row.loadInWords(),
+                        row -> Table.withRange(row, Run.RATE, row.payloadMib()))
+                + stillCompiling(run);
     }
 
     private static String latencies(Run run) {
@@ -87,28 +157,26 @@ final class Sections {
                 + Table.byLoad(RATES, run, row -> Table.withRange(row, Run.RATE));
     }
 
-    private static String peakRates(Run run) {
+    private static String stillCompiling(Run run) {
         List<String> compiling = run.only(row -> row.value(Rounds.JIT_PERCENT) > 10).subjects().stream()
                 .map(Table::code)
                 .toList();
-        return rates(run)
-                + (compiling.isEmpty()
-                        ? ""
-                        : "Under some loads, the JIT compilers still took over 10% of the CPU time of "
-                                + Table.list(compiling) + ". A longer warm-up would raise those rates.\n\n");
+        return compiling.isEmpty()
+                ? ""
+                : "Under some loads, the JIT compilers still took over 10% of the CPU time of " + Table.list(compiling)
+                        + ". A longer warm-up would raise those rates.\n\n";
     }
 
     private String largeCommands() {
-        return measurements(
-                "Large commands",
-                lines(
-                                Scenario.HUGE_COMMANDS,
-                                row -> "Commands of " + mib(row) + ", " + row.loadInWords() + ", in MiB/s",
-                                row -> Table.withRange(row, Run.RATE, row.payloadMib()))
-                        + lines(
-                                Scenario.LARGEST_COMMAND,
-                                Run.APPLIED,
-                                row -> "One command of " + mib(row) + " until all nodes have applied it, in s"));
+        String lines = lines(
+                        Scenario.HUGE_COMMANDS,
+                        row -> "Commands of " + mib(row) + ", " + row.loadInWords() + ", in MiB/s",
+                        row -> Table.withRange(row, Run.RATE, row.payloadMib()))
+                + lines(
+                        Scenario.LARGEST_COMMAND,
+                        Run.APPLIED,
+                        row -> "One command of " + mib(row) + " until all nodes have applied it, in s");
+        return section("Large commands", measurements(lines), Scenario.HUGE_COMMANDS, Scenario.LARGEST_COMMAND);
     }
 
     private static String mib(Run.Row row) {
@@ -120,13 +188,17 @@ final class Sections {
                 + lines(Scenario.GROUP_CREATION, "all have leaders ms", row -> "Creating " + untilLed(row))
                 + lines(Scenario.HOST_STARTUP, "all have leaders ms", row -> "Restarting " + untilLed(row))
                 + lines(Scenario.IDLE_HOSTS, "heap KiB/replica", row -> "Heap per group " + idle(row) + ", in KiB");
-        return measurements("Recovery and idle groups", lines);
+        return section(
+                "Recovery and idle groups",
+                measurements(lines),
+                Scenario.FAILOVER,
+                Scenario.GROUP_CREATION,
+                Scenario.HOST_STARTUP,
+                Scenario.IDLE_HOSTS);
     }
 
-    private static String measurements(String title, String lines) {
-        return lines.isEmpty()
-                ? ""
-                : heading(title) + Table.header("Measurement", List.of("Median (range of rounds)")) + lines + "\n";
+    private static String measurements(String lines) {
+        return lines.isEmpty() ? "" : Table.header("Measurement", List.of("Median (range of rounds)")) + lines + "\n";
     }
 
     private static String untilLed(Run.Row row) {

@@ -3,7 +3,9 @@ package io.balsa.raft.benchmarks.page;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The page's opening list. Each item is given one run, so it cannot compare figures across runs. */
 final class Summary {
@@ -16,7 +18,11 @@ final class Summary {
                 + item("Latency across zones", results.plottedIn(Chart.ZONES).flatMap(Summary::zones))
                 + item("Overload", results.plottedIn(Chart.OVERLOAD).flatMap(Summary::overload))
                 + item("Peak rate", peak.flatMap(Summary::peak))
-                + item("TLS", peak.map(Summary::tls))
+                + item("TLS", results.named(Run.TLS_COST).flatMap(Summary::tls))
+                + item(
+                        "The tutorial's service",
+                        results.of(Scenario.SERVICE_RATES).flatMap(ServiceText::summary))
+                + item("Reads", results.of(Scenario.READS).flatMap(Summary::reads))
                 + item("Remote clients", results.named(Run.REMOTE).flatMap(Summary::remote))
                 + item("Many groups", results.named(Run.GROUPS).flatMap(Summary::groups))
                 + item("Failover", results.of(Scenario.FAILOVER).flatMap(Summary::failover))
@@ -27,8 +33,7 @@ final class Summary {
         return results.haveOneOrigin()
                 ? "All results on this page come from "
                         + results.origins().get(0).inWords() + ".\n\n"
-                : "**The sections of this page come from [different runs](#conditions), not from one commit and"
-                        + " machine.** Do not compare figures across sections. Each ratio compares subjects of one run.\n\n";
+                : "The sections come from [different runs](#conditions), and each names its commit and processor. **Compare figures only within one section.**\n\n";
     }
 
     private static String item(String title, Optional<String> text) {
@@ -74,14 +79,31 @@ final class Summary {
         });
     }
 
-    private static String tls(Run run) {
-        List<String> ratios = run.rowsOf("balsa-growing-tls")
-                .flatMap(own -> run.row("balsa-growing", run.setting(own)).map(plain -> rateRatio(own, plain)).stream())
+    private static Optional<String> tls(Run run) {
+        return ratios(
+                "The ratio of Balsa's rate with mutual TLS to its rate in plaintext",
+                run.rowsOf("balsa-tls"),
+                own -> run.row("balsa", run.setting(own)));
+    }
+
+    private static Optional<String> reads(Run run) {
+        return run.rows().stream()
+                .map(Run.Row::policy)
+                .distinct()
+                .map(policy -> ratios(
+                        "For " + policy + " reads, the ratio to SOFAJRaft",
+                        run.rowsOf("balsa").filter(row -> row.policy().equals(policy)),
+                        run::fastestPeer))
+                .flatMap(Optional::stream)
+                .reduce((first, next) -> first + " " + next);
+    }
+
+    /** A sentence with the ratio of each row's rate to its counterpart's; empty if no row has one. */
+    private static Optional<String> ratios(
+            String what, Stream<Run.Row> rows, Function<Run.Row, Optional<Run.Row>> counterpart) {
+        List<String> ratios = rows.flatMap(own -> counterpart.apply(own).map(other -> rateRatio(own, other)).stream())
                 .toList();
-        return ratios.isEmpty()
-                ? "These results do not show what TLS costs, because no run has Balsa both with and without it."
-                : "With a growing log, the ratio of Balsa's rate with TLS to its rate in plaintext is "
-                        + Table.list(ratios) + ".";
+        return ratios.isEmpty() ? Optional.empty() : Optional.of(what + " is " + Table.list(ratios) + ".");
     }
 
     private static Optional<String> remote(Run run) {
@@ -113,7 +135,7 @@ final class Summary {
     }
 
     private static String rateRatio(Run.Row own, Run.Row other) {
-        return Table.ratio(own.value(Run.RATE) / other.value(Run.RATE)) + " at " + own.loadInWords()
+        return Table.ratio(own.value(own.rateName()) / other.value(own.rateName())) + " at " + own.loadInWords()
                 + Table.overlap(own, other);
     }
 }

@@ -14,30 +14,35 @@ final class Table {
 
     /** A line for each subject, and a column for each load. */
     static String of(String title, Run run, Function<Run.Row, String> cell) {
-        List<String> loads = run.settings().stream()
-                .map(setting -> run.rowsAt(setting).get(0).loadInWords())
-                .toList();
-        StringBuilder table = new StringBuilder(header(title, loads));
-        for (String subject : run.subjects()) {
-            List<String> cells = run.settings().stream()
-                    .map(setting -> run.row(subject, setting).map(cell).orElse(""))
+        return of(title, run, row -> code(row.subject()), Run.Row::loadInWords, cell);
+    }
+
+    /** Lines and columns in the order in which the rows first name them. */
+    static String of(
+            String title,
+            Run run,
+            Function<Run.Row, String> lineOf,
+            Function<Run.Row, String> columnOf,
+            Function<Run.Row, String> cell) {
+        List<String> columns = run.rows().stream().map(columnOf).distinct().toList();
+        StringBuilder table = new StringBuilder(header(title, columns));
+        for (String label : run.rows().stream().map(lineOf).distinct().toList()) {
+            List<String> cells = columns.stream()
+                    .map(column -> run.rows().stream()
+                            .filter(row -> lineOf.apply(row).equals(label)
+                                    && columnOf.apply(row).equals(column))
+                            .map(cell)
+                            .findFirst()
+                            .orElse(""))
                     .toList();
-            table.append(line(code(subject), cells));
+            table.append(line(label, cells));
         }
         return table + "\n";
     }
 
     /** A line for each load, and a column for each subject. */
     static String byLoad(String title, Run run, Function<Run.Row, String> cell) {
-        StringBuilder table = new StringBuilder(
-                header(title, run.subjects().stream().map(Table::code).toList()));
-        for (String setting : run.settings()) {
-            List<String> cells = run.subjects().stream()
-                    .map(subject -> run.row(subject, setting).map(cell).orElse(""))
-                    .toList();
-            table.append(line(run.rowsAt(setting).get(0).loadInWords(), cells));
-        }
-        return table + "\n";
+        return of(title, run, Run.Row::loadInWords, row -> code(row.subject()), cell);
     }
 
     /** The label's column is aligned left, and the figures' right. */

@@ -110,6 +110,17 @@ final class PageTest {
     }
 
     @Test
+    @DisplayName("stores only results that name the commit they measured")
+    void attributed() throws IOException {
+        List<Run> runs = Run.read(Path.of("..", "docs", "reference", "performance.json"));
+
+        assertThat(runs)
+                .isNotEmpty()
+                .allSatisfy(run ->
+                        assertThat(run.origin().commit()).as(run.command()).matches("[0-9a-f]{8,}"));
+    }
+
+    @Test
     @DisplayName("gets tables and a chart that its data file reproduces")
     void generated() throws IOException {
         Path result = Files.writeString(docs.resolve("run.json"), RESULT);
@@ -250,7 +261,9 @@ final class PageTest {
                 .extracting(Run::command)
                 .containsExactly("cluster", "cluster tls", "cluster large", "cluster virtual");
         assertThat(stored("cluster large").settings()).containsExactly("async, 16, 4 KiB", "async, 16, 64 KiB");
-        assertThat(markdown()).contains("| `balsa-tls` | 123,000 ").doesNotContain("177,000");
+        assertThat(markdown())
+                .contains("| `balsa-tls` | 123,000 ", "| `null` | 781 (195–3,130) | 125 (119–131) |")
+                .doesNotContain("177,000");
         assertCurrent(docs);
     }
 
@@ -345,13 +358,23 @@ final class PageTest {
     @Test
     @DisplayName("gives the cost of TLS from interleaved subjects, and says if their rounds overlap")
     void tlsInOneRun() throws IOException {
-        String both = RESULT.replace("growing", "growing-tls")
-                .replace("\"balsa\"", "\"balsa-growing\"")
-                .replace("100000", "80000");
+        Map<String, Object> both = threeRoundsOf(List.of(
+                Map.of("subject", "balsa-tls", "concurrency", 1, Run.RATE, 2000),
+                Map.of("subject", "balsa", "concurrency", 1, Run.RATE, 2000),
+                Map.of("subject", "balsa-tls", "concurrency", 64, Run.RATE, 73_000),
+                Map.of("subject", "balsa", "concurrency", 64, Run.RATE, 100_000)));
+        both.put("ratiosTo", "balsa");
+        assertThat(page(file(RESULT.replace("growing", "growing-tls")))).isZero();
 
-        assertThat(page(file(both))).isZero();
+        assertThat(page("--add", runFile("cluster", both))).isZero();
 
-        assertThat(markdown()).contains("in plaintext is 0.73 at 1,024 outstanding (the rounds overlap).");
+        assertThat(markdown())
+                .containsSubsequence(
+                        "in plaintext is 1.00 at 1 outstanding (the rounds overlap) and 0.73 at 64 outstanding.",
+                        "| `balsa-growing-tls` | 90,000 ",
+                        "### The cost of TLS",
+                        "| `balsa-tls` | 2,000 (2,000–2,000) | 73,000 ");
+        assertCurrent(docs);
     }
 
     @Test
@@ -360,7 +383,54 @@ final class PageTest {
         assertThat(page(file(RESULT), file(RESULT.replace("growing", "growing-tls"))))
                 .isZero();
 
-        assertThat(markdown()).contains("do not show what TLS costs");
+        assertThat(markdown()).contains("`balsa-growing-tls`").doesNotContain("**TLS.**", "The cost of TLS");
+    }
+
+    @Test
+    @DisplayName("compares reads with SOFAJRaft's of the same policy, also where Balsa is slower")
+    void reads() throws IOException {
+        Map<String, Object> reads = threeRoundsOf(List.of(
+                Map.of("subject", "balsa", "policy", "linearizable", "concurrency", 64, Run.READ_RATE, 300),
+                Map.of("subject", "sofa-jraft", "policy", "linearizable", "concurrency", 64, Run.READ_RATE, 200),
+                Map.of("subject", "balsa", "policy", "lease", "concurrency", 64, Run.READ_RATE, 400),
+                Map.of("subject", "sofa-jraft", "policy", "lease", "concurrency", 64, Run.READ_RATE, 800)));
+
+        assertThat(page(file(RESULT), runFile("reads", reads))).isZero();
+
+        assertThat(markdown())
+                .containsSubsequence(
+                        "For linearizable reads, the ratio to SOFAJRaft is 1.50 at 64 outstanding.",
+                        "For lease reads, the ratio to SOFAJRaft is 0.50 at 64 outstanding.",
+                        "| lease, 64 outstanding | 400 (400–400) | 800 (800–800) |");
+        assertCurrent(docs);
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @DisplayName("shows the service beside raw bytes at each size, with its failures")
+    @CsvSource({"500, restored 500 rows in 1.5 s", "0, failed to restore 500 rows"})
+    void service(int rowsRestored, String outcome) throws IOException {
+        assertThat(page(file(RESULT), serviceFile(rowsRestored))).isZero();
+
+        assertThat(markdown())
+                .containsSubsequence(
+                        "typed JSON writes reach 25% with 10 rows and 50% with 500 rows.",
+                        "| raw bytes at the leader | 800 (800–800) | 300 (300–300) |",
+                        "| typed linearizable reads at the leader |  | 900 (900–900) |",
+                        "7 failed requests and 2 elections",
+                        outcome);
+        assertCurrent(docs);
+    }
+
+    @Test
+    @DisplayName("names a section's own commit and processor if the sections differ in them")
+    void captions() throws IOException {
+        String elsewhere = stamped(GROUPS).replace("abc123", "def456").replace("2 cores", "4 cores, Linux");
+
+        assertThat(page(file(stamped(RESULT)), file(elsewhere))).isZero();
+
+        assertThat(markdown())
+                .containsSubsequence(
+                        "### Peak rate", "commit `abc123` on 2 cores.", "### Recovery", "commit `def456` on 4 cores.");
     }
 
     @Test
@@ -408,7 +478,11 @@ final class PageTest {
 
         int exitCode = new CommandLine(new PageCommand())
                 .execute(
-                        "--docs", reference.toString(), file(RESULT.replace(": 30000,", ": 90000,")), manyGroupsFile());
+                        "--docs",
+                        reference.toString(),
+                        file(RESULT.replace(": 30000,", ": 90000,")),
+                        manyGroupsFile(),
+                        serviceFile(500));
 
         assertThat(exitCode).isZero();
         assertThat(Files.readString(readme))
@@ -416,13 +490,37 @@ final class PageTest {
                         "above\n",
                         "**90,000 commits a second** in one group, with 1,024 outstanding",
                         "Apache Ratis, commits 90,000 (the rounds overlap).",
+                        "**200 writes a second in the tutorial's service**",
+                        "Raw bytes reach 800 in the same processes.",
+                        "With 500 rows, the service commits 150. This run used 4 cores.",
                         "**200,000 commits a second** with 100 groups",
                         "SOFAJRaft, whose logs grow, commits 10,000.",
                         "With 1,000 groups, 1,024 outstanding, Balsa commits 40,000.",
                         "(docs/reference/performance.svg)",
                         "\nbelow\n")
-                .doesNotContain("stale", "zones", "failover");
+                .doesNotContain("stale", "zones", "failover", "used 2 cores");
         assertCurrent(reference);
+    }
+
+    private String serviceFile(int rowsRestored) throws IOException {
+        Map<String, Object> rates = threeRoundsOf(List.of(
+                serviceRow(10, Map.of("load", "bytes", Run.RATE, 800)),
+                serviceRow(10, Map.of("load", "typed", Run.RATE, 200)),
+                serviceRow(500, Map.of("load", "bytes", Run.RATE, 300)),
+                serviceRow(500, Map.of("load", "typed", Run.RATE, 150)),
+                serviceRow(500, Map.of("load", "reads", Run.READ_RATE, 900))));
+        Map<String, Object> snapshots = threeRoundsOf(
+                List.of(serviceRow(500, Map.of("slowest capture ms", 1, "failed requests", 7, "elections", 2))));
+        Map<String, Object> restore =
+                threeRoundsOf(List.of(serviceRow(500, Map.of("rows restored", rowsRestored, "restore ms", 1500))));
+        return runFile(
+                "service", Map.of("machine", "4 cores", "rates", rates, "snapshots", snapshots, "restore", restore));
+    }
+
+    private static Map<String, Object> serviceRow(int rows, Map<String, Object> values) {
+        Map<String, Object> row = new HashMap<>(values);
+        row.putAll(Map.of("subject", "table", "rows", rows, "concurrency", 8));
+        return row;
     }
 
     private String manyGroupsFile() throws IOException {
@@ -459,7 +557,7 @@ final class PageTest {
 
     private String runFile(String command, Map<String, Object> report) throws IOException {
         Map<String, Object> run = new HashMap<>(report);
-        run.putAll(Map.of("command", command, "machine", "2 cores", "work", "3 rounds"));
+        Map.of("command", command, "machine", "2 cores", "work", "3 rounds").forEach(run::putIfAbsent);
         return file(JsonMapper.shared().writeValueAsString(run));
     }
 
