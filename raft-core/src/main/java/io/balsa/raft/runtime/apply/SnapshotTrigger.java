@@ -148,7 +148,9 @@ public final class SnapshotTrigger {
     private long spaceForLog(long logBytes, long nextSnapshotBytes) {
         long freeBytes = Math.min(usableBytes.getAsLong(), Long.MAX_VALUE / 2) + logBytes;
         long neededBytes = kind == Kind.INCREMENTAL || nextSnapshotBytes > freeBytes ? 0 : nextSnapshotBytes;
-        return Math.max(0, freeBytes - neededBytes - Math.min(nextSnapshotBytes, MAX_HEADROOM_BYTES));
+        long spareBytes = freeBytes - neededBytes;
+        // The log gets at least half, or a few small commands would cost a whole snapshot.
+        return Math.max(spareBytes / 2, spareBytes - Math.min(nextSnapshotBytes, MAX_HEADROOM_BYTES));
     }
 
     private static long shortReplayNanos(long snapshotBytes) {

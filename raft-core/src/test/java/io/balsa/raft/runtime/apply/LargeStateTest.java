@@ -188,13 +188,23 @@ class LargeStateTest {
 
     @ParameterizedTest
     @EnumSource(names = {"FULL", "DATABASE_COPY"})
-    @DisplayName("on a tight volume, the default log is no longer than the thresholds need")
+    @DisplayName("on a tight volume, the default log leaves half of the spare space free")
     void leavesSpaceForTheNextSnapshot(Kind kind) {
-        spaceBytes = STATE_BYTES + 50_000_000;
+        spaceBytes = STATE_BYTES + 10_000_000;
         SnapshotTrigger trigger = trigger(kind, defaults -> defaults);
 
         assertThat(entriesUntilDue(trigger, CHEAP_NANOS)).isBetween(100_000L, 125_000L);
-        assertThat(trigger.trailingEntries(position).applyAsLong(STATE_BYTES)).isEqualTo(10_000);
+        // The earlier trailing entries hold 40 MB, so 50 MB are spare.
+        assertThat(trigger.trailingEntries(position).applyAsLong(STATE_BYTES)).isBetween(220_000L, 250_000L);
+    }
+
+    @Test
+    @DisplayName("a little log costs no snapshot while the volume has far more to spare")
+    void sharesLittleSpareSpace() {
+        spaceBytes = STATE_BYTES + 120_000_000;
+
+        assertThat(entriesUntilDue(trigger(Kind.FULL, defaults -> defaults), CHEAP_NANOS))
+                .isBetween(190_000L, 250_000L);
     }
 
     @Test
