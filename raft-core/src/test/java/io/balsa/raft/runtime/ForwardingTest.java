@@ -151,6 +151,20 @@ class ForwardingTest {
     }
 
     @Test
+    @DisplayName("may outlast an attempt that ends before the leader's first notice")
+    void outlastsAShortAttempt() {
+        Duration attempt = Duration.ofMillis(300);
+        cluster.advance(Duration.ofSeconds(1));
+        cluster.loses = message -> message instanceof AppendEntries;
+        var unused = cluster.propose(follower, "x");
+
+        cluster.advance(attempt);
+
+        assertThat(cluster.server(follower).node.onlyAwaitsLeader(attempt.toNanos()))
+                .isTrue();
+    }
+
+    @Test
     @DisplayName("does not outlast a client's attempt if it never reached the leader")
     void endsWithTheAttemptIfLost() {
         Duration attempt = Duration.ofMillis(800);
