@@ -314,6 +314,30 @@ class ApplyPaceTest {
         assertThat(load.widestWindow()).isLessThan(1000);
     }
 
+    @Test
+    void aFollowerWhoseCommitsLevelOffCatchesUpInLargeTransactions() {
+        catchUp(size -> Math.min(800, 20 + 10L * size) * MILLI);
+
+        assertThat(pace.transactionEntries()).isGreaterThanOrEqualTo(4096);
+    }
+
+    @Test
+    void aFollowerWhoseCommitsGrowCatchesUpWithoutAStall() {
+        assertThat(catchUp(size -> 5L * size * MILLI)).isBetween(400, 600);
+    }
+
+    /** Runs ten transactions of an endless backlog, after a small one. Returns the largest size. */
+    private int catchUp(IntToLongFunction commitNanos) {
+        cycle(0, 10, 10_000, commitNanos.applyAsLong(10));
+        int largest = 0;
+        for (int i = 0; i < 10; i++) {
+            int size = (int) Math.min(4096, pace.transactionEntries());
+            cycle(0, size, size * 1000L, commitNanos.applyAsLong(size));
+            largest = Math.max(largest, size);
+        }
+        return largest;
+    }
+
     /** Runs 100 transactions while a command arrives every millisecond. Returns the most commands that waited for the window. */
     private long longestQueue(IntToLongFunction commitNanos) {
         long longest = 0;
