@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An operator who copies commands and settings from "Deploying your application" and from {@code doctor}. Needs {@code balsa.jar}. */
 @Tag("soak")
-@DisplayName("Three Spring processes under load")
+@DisplayName("DeploymentDrillTest: Three Spring processes under load")
 @Timeout(1200)
 class DeploymentDrillTest {
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The memory budget")
+@DisplayName("MemoryBudgetTest: The memory budget")
 class MemoryBudgetTest {
 
     private static final long KIB = 1 << 10;

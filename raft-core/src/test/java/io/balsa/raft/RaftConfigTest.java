@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("The settings of a node")
+@DisplayName("RaftConfigTest: The settings of a node")
 class RaftConfigTest {
 
     private static final int KIB = 1 << 10;

@@ -9,7 +9,7 @@ import io.balsa.raft.transport.LocalNetwork;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A node builder")
+@DisplayName("RaftNodeBuilderTest: A node builder")
 class RaftNodeBuilderTest {
 
     private static RaftNode.Builder complete() {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A client's session")
+@DisplayName("RaftSessionTest: A client's session")
 class RaftSessionTest {
 
     private final SessionCluster cluster = new SessionCluster();

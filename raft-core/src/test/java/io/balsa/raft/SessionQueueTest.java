@@ -24,7 +24,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@DisplayName("Beyond its window, a session")
+@DisplayName("SessionQueueTest: Beyond its window, a session")
 @Timeout(60)
 class SessionQueueTest {
 

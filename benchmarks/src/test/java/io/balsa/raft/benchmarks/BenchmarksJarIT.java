@@ -10,7 +10,7 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("benchmarks.jar")
+@DisplayName("BenchmarksJarIT: benchmarks.jar")
 final class BenchmarksJarIT {
 
     private static final Path JAR = Path.of("target/benchmarks.jar");

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-@DisplayName("The command line")
+@DisplayName("CommandLineTest: The command line")
 @Tag("long")
 final class CommandLineTest {
 

@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 @Tag("soak")
-@DisplayName("The coordination benchmark")
+@DisplayName("CoordinationTest: The coordination benchmark")
 final class CoordinationTest {
 
     private static final String SMALL = "coordination --rounds 1 --tries 1 --prewarm 0 --warmup 0.1 --seconds 1"

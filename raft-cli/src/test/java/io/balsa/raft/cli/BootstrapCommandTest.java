@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The initial voters are 1, 2 and 3. Commands name every server that was ever started, unless a test removes it. */
-@DisplayName("balsa bootstrap")
+@DisplayName("BootstrapCommandTest: balsa bootstrap")
 @Timeout(120)
 @Tag("long")
 class BootstrapCommandTest {

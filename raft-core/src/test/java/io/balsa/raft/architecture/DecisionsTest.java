@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Sources and pages cite a design decision by its number, which must lead to one section in {@code docs/adr}. */
-@DisplayName("The design decisions")
+@DisplayName("DecisionsTest: The design decisions")
 final class DecisionsTest {
 
     private static final Path ROOT = SourceFile.reactorRoot();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An id that is concatenated or logged prints as {@code n1}, so finding it takes the compiler's types (ADR 170). */
 @Tag("long")
-@DisplayName("Messages for operators")
+@DisplayName("NodeNamesTest: Messages for operators")
 final class NodeNamesTest {
 
     private static final List<String> MODULES =

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Everything that the documentation refers to must exist. Commands and settings have their own tests, next to their code. */
-@DisplayName("The pages")
+@DisplayName("PagesTest: The pages")
 final class PagesTest {
 
     private static final Pattern ELSEWHERE = Pattern.compile("[a-z]+:.*");

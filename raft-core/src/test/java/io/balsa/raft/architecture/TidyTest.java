@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * The house rules that neither the compiler nor the formatter knows, over the sources of all modules. The limits stand
  * where we want the code to be, not where the worst of it is.
  */
-@DisplayName("The sources")
+@DisplayName("TidyTest: The sources")
 final class TidyTest {
 
     private static final int MAX_LINES_OF_A_METHOD = 50;
@@ -84,7 +84,7 @@ final class TidyTest {
     @Test
     @DisplayName("have at most 10 components per record")
     void recordsAreSmall() {
-        holdForClasses("components", (file, type) -> {
+        holdForClasses("components", MAIN, (file, type) -> {
             long components = componentsOf(type);
             boolean tooMany = type.getKind() == Tree.Kind.RECORD && components > MAX_COMPONENTS_OF_A_RECORD;
             return tooMany ? "has " + components + " components" : "";
@@ -95,27 +95,30 @@ final class TidyTest {
     @DisplayName("contain no to-do markers or author tags")
     void nothingIsLeftToDo() {
         Pattern open = Pattern.compile("\\b(TO[D]O|FIX[M]E|X[X]X)\\b|@[a]uthor\\b");
-        holdForText("open end", everything(), line -> open.matcher(line).find());
+        holdForText(
+                "open end",
+                everything(),
+                containsAny("ODO", "FIX", "XX", "author").and(open.asPredicate()));
     }
 
     @Test
     @DisplayName("contain no machine-specific paths")
     void noPathsOfAMachine() {
         Pattern folder = Pattern.compile("(?<![\\w.:])/(home|root|tmp|work|Users|usr)/|\\b[A-Z]:\\\\");
-        holdForText("machine path", everything(), line -> folder.matcher(line).find());
+        holdForText("machine path", everything(), containsAny("/", "\\").and(folder.asPredicate()));
     }
 
     @Test
     @DisplayName("of a library neither print to the console nor call System.exit")
     void librariesDoNotPrint() {
         Pattern printing = Pattern.compile("\\bSystem\\.(out|err|exit)\\b");
-        holdForCode("printing", library(), printing);
+        holdForCode("printing", library(), "System.", printing);
     }
 
     @Test
     @DisplayName("never call printStackTrace")
     void stackTracesAreNotPrinted() {
-        holdForCode("stack trace", MAIN, Pattern.compile("\\.printStackTrace\\("));
+        holdForCode("stack trace", MAIN, "printStackTrace", Pattern.compile("\\.printStackTrace\\("));
     }
 
     @Test
@@ -136,13 +139,32 @@ final class TidyTest {
     void nothingSleeps() {
         List<SourceFile> files =
                 Stream.concat(library().stream(), TESTS.stream()).toList();
-        holdForCode("sleeping", files, Pattern.compile("\\b(Thread|TimeUnit(\\.[A-Z]+)?|[A-Z]+SECONDS)\\.sleep\\("));
+        holdForCode(
+                "sleeping",
+                files,
+                "sleep",
+                Pattern.compile("\\b(Thread|TimeUnit(\\.[A-Z]+)?|[A-Z]+SECONDS)\\.sleep\\("));
     }
 
     @Test
     @DisplayName("have no disabled test")
     void everyTestRuns() {
-        holdForCode("switched off", TESTS, Pattern.compile("@[D]isabled\\b"));
+        holdForCode("switched off", TESTS, "Disabled", Pattern.compile("@[D]isabled\\b"));
+    }
+
+    /** Surefire prints a class's display name in place of the name that {@code -Dtest} accepts. */
+    @Test
+    @DisplayName("start the display name of a test class with the name of its file")
+    void testClassesShowTheirNames() {
+        holdForClasses("display name", TESTS, (file, type) -> {
+            String prefix = Path.of(file.path()).getFileName().toString().replace(".java", ": ");
+            boolean hidesName = type.getModifiers().getAnnotations().stream()
+                    .map(AnnotationTree::toString)
+                    .anyMatch(
+                            annotation -> annotation.startsWith("@DisplayName(") && !annotation.contains('"' + prefix));
+            boolean isTopLevel = file.unit().getTypeDecls().contains(type);
+            return isTopLevel && hidesName ? "needs a display name that starts with '" + prefix + "'" : "";
+        });
     }
 
     @Test
@@ -217,10 +239,11 @@ final class TidyTest {
                 }.scan(file.unit(), null));
     }
 
-    private static void holdForClasses(String rule, BiFunction<SourceFile, ClassTree, String> check) {
+    private static void holdForClasses(
+            String rule, List<SourceFile> files, BiFunction<SourceFile, ClassTree, String> check) {
         hold(
                 rule,
-                MAIN,
+                files,
                 (file, offences) -> new TreePathScanner<Void, Void>() {
                     @Override
                     public Void visitClass(ClassTree type, Void none) {
@@ -233,12 +256,22 @@ final class TidyTest {
                 }.scan(file.unit(), null));
     }
 
-    private static void holdForCode(String rule, List<SourceFile> files, Pattern banned) {
+    /** Spares most lines a regular expression, which is far slower. */
+    private static Predicate<String> containsAny(String... fragments) {
+        return Stream.of(fragments)
+                .<Predicate<String>>map(fragment -> line -> line.contains(fragment))
+                .reduce(Predicate::or)
+                .orElseThrow();
+    }
+
+    /** Searches only the lines with {@code fragment}, which every match of {@code banned} must contain. */
+    private static void holdForCode(String rule, List<SourceFile> files, String fragment, Pattern banned) {
         Pattern comment = Pattern.compile("^\\s*(\\*|/\\*|//).*|\\s//.*");
         holdForText(
                 rule,
                 files,
-                line -> banned.matcher(comment.matcher(line).replaceAll("")).find());
+                line -> line.contains(fragment)
+                        && banned.matcher(comment.matcher(line).replaceAll("")).find());
     }
 
     private static void holdForText(String rule, List<SourceFile> files, Predicate<String> isBanned) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("An application")
+@DisplayName("RaftApplicationTest: An application")
 @Timeout(60)
 class RaftApplicationTest {
 

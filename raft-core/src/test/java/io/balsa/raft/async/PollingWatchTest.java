@@ -15,7 +15,7 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The default awaitChange of a channel")
+@DisplayName("PollingWatchTest: The default awaitChange of a channel")
 class PollingWatchTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A member")
+@DisplayName("MemberTest: A member")
 class MemberTest {
 
     @ParameterizedTest(name = "[{0}] is refused")

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("The encoding of a membership")
+@DisplayName("MembershipEncodingTest: The encoding of a membership")
 class MembershipEncodingTest {
 
     /** Voter 2, outgoing voters 1 and 2, and learner 1, with one string per field. */

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A membership")
+@DisplayName("MembershipTest: A membership")
 class MembershipTest {
 
     @Test

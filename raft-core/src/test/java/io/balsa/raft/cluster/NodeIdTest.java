@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A node id")
+@DisplayName("NodeIdTest: A node id")
 class NodeIdTest {
 
     @ParameterizedTest(name = "{0} is refused")

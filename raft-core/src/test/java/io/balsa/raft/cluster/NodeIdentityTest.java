@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The identity of a running server")
+@DisplayName("NodeIdentityTest: The identity of a running server")
 class NodeIdentityTest {
 
     @ParameterizedTest(name = "[{0}] is accepted")

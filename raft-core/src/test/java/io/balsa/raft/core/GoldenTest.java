@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs the golden scripts. Each file holds commands, with their expected output below {@code ----}. After an intended
  * change, {@code -Dgolden.rewrite=true} regenerates the output; review the diff.
  */
-@DisplayName("A golden script")
+@DisplayName("GoldenTest: A golden script")
 class GoldenTest {
 
     private static final Path FOLDER = Path.of("src", "test", "resources", "golden");

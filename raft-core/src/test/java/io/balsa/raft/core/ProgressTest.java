@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Checks the flow control for one follower. */
-@DisplayName("A follower's progress")
+@DisplayName("ProgressTest: A follower's progress")
 class ProgressTest {
 
     private static final SnapshotInfo SNAPSHOT = new SnapshotInfo(

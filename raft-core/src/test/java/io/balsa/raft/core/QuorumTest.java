@@ -13,7 +13,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Compares quorums with naive counting, for all small memberships. */
-@DisplayName("A quorum")
+@DisplayName("QuorumTest: A quorum")
 class QuorumTest {
 
     private static final int SERVERS = 4;

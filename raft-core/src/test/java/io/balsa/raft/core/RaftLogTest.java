@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Compares the log with a plain list, under random requests from leaders of increasing terms. */
-@DisplayName("The log")
+@DisplayName("RaftLogTest: The log")
 class RaftLogTest {
 
     private static RaftLog emptyLog(LogPosition base) {

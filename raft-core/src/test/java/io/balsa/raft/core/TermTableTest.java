@@ -11,7 +11,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Compares the term table and the entry cache with plain lists. */
-@DisplayName("The log's in-memory tables")
+@DisplayName("TermTableTest: The log's in-memory tables")
 class TermTableTest {
 
     @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@DisplayName("An event listener")
+@DisplayName("EventEmitterTest: An event listener")
 @Timeout(60)
 class EventEmitterTest {
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("The event log configuration")
+@DisplayName("EventLogConfigTest: The event log configuration")
 class EventLogConfigTest {
 
     @TempDir

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("An event logger")
+@DisplayName("EventLoggersTest: An event logger")
 @Timeout(60)
 class EventLoggersTest {
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Creates one event of each kind, and checks that the page lists its name, level and fields. */
-@DisplayName("The page about events")
+@DisplayName("EventsPageTest: The page about events")
 class EventsPageTest {
 
     private static final Path PAGE = Path.of("..", "docs", "reference", "events.md");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 
-@DisplayName("Events logged through SLF4J")
+@DisplayName("Slf4jLoggerTest: Events logged through SLF4J")
 class Slf4jLoggerTest {
 
     private static final RaftEvent EVENT =

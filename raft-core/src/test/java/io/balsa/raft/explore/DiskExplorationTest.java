@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Explores real cores with the real rules for lost disks. A scope's numbers are its elections, entries, wipes and restarts. */
-@DisplayName("An exhaustive exploration of lost disks")
+@DisplayName("DiskExplorationTest: An exhaustive exploration of lost disks")
 class DiskExplorationTest {
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * JDK_JAVA_OPTIONS=-Xmx9g mvn verify -pl raft-core -am -Dtest=ExplorationTest -Dtest.tags=long -Dtest.jit=4
  * -Dexplore.scope=large}.
  */
-@DisplayName("An exhaustive exploration")
+@DisplayName("ExplorationTest: An exhaustive exploration")
 class ExplorationTest {
 
     private static final boolean LARGE = "large".equals(System.getProperty("explore.scope"));

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Pins the wire format, and checks that the decoder handles arbitrary bytes. */
-@DisplayName("A message")
+@DisplayName("MessageCodecTest: A message")
 class MessageCodecTest {
 
     private static final NodeId ONE = NodeId.of(1);

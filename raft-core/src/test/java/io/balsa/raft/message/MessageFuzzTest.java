@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dfuzz.messages=5000000} for a long run and {@code -Dfuzz.seed=…} for another seed.
  */
 @Tag("long")
-@DisplayName("Mutated bytes")
+@DisplayName("MessageFuzzTest: Mutated bytes")
 class MessageFuzzTest {
 
     private static final int MESSAGES = Integer.getInteger("fuzz.messages", 200_000);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A node checks addresses and sizes against its transport")
+@DisplayName("AddressesTest: A node checks addresses and sizes against its transport")
 class AddressesTest {
 
     private final List<String> trace = new CopyOnWriteArrayList<>();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("Queue capacity for requests")
+@DisplayName("BackpressureTest: Queue capacity for requests")
 class BackpressureTest {
 
     private enum Answer {

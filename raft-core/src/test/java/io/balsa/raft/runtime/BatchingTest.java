@@ -30,7 +30,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Tests how long a leader holds proposals back, and that none is lost. */
-@DisplayName("Proposals that wait to be batched")
+@DisplayName("BatchingTest: Proposals that wait to be batched")
 class BatchingTest {
 
     private static final Duration DELAY = Duration.ofMillis(10);

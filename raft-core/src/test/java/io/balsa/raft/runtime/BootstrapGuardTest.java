@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("An empty node")
+@DisplayName("BootstrapGuardTest: An empty node")
 final class BootstrapGuardTest {
 
     @AutoClose

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Initial learners")
+@DisplayName("BootstrapLearnersTest: Initial learners")
 class BootstrapLearnersTest {
 
     private static final Member ONE = Member.of(1, "local:1");

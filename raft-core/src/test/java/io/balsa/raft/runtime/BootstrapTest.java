@@ -22,7 +22,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("A node that bootstraps a cluster")
+@DisplayName("BootstrapTest: A node that bootstraps a cluster")
 class BootstrapTest {
 
     private static final String CLUSTER = "founding-test";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Requests made from callbacks")
+@DisplayName("CallbackRequestsTest: Requests made from callbacks")
 class CallbackRequestsTest {
 
     @AutoClose

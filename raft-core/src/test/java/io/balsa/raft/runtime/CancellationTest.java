@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The future of a request")
+@DisplayName("CancellationTest: The future of a request")
 class CancellationTest {
 
     private static final long NEVER = 1_000_000;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** With real threads, over a local network. */
-@DisplayName("A cluster that changes")
+@DisplayName("ChangingClusterTest: A cluster that changes")
 @Timeout(120)
 class ChangingClusterTest {
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A snapshot that must cover an index")
+@DisplayName("CoveringSnapshotTest: A snapshot that must cover an index")
 class CoveringSnapshotTest {
 
     @AutoClose

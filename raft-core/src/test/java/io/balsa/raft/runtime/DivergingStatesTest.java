@@ -28,7 +28,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A diverging state machine")
+@DisplayName("DivergingStatesTest: A diverging state machine")
 class DivergingStatesTest {
 
     private static final Duration LONG = Duration.ofSeconds(5);

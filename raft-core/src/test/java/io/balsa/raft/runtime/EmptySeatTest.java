@@ -33,7 +33,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Node 1 has copied a log that names only the store of node 2. */
-@DisplayName("A node in an empty seat")
+@DisplayName("EmptySeatTest: A node in an empty seat")
 final class EmptySeatTest {
 
     private static final long NAMED_STORE = 22;

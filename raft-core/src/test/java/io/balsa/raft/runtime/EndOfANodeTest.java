@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Real threads: what holds when {@link RaftNode#terminated} says that a node has stopped by a failure. */
-@DisplayName("A failed node completes terminated()")
+@DisplayName("EndOfANodeTest: A failed node completes terminated()")
 @Timeout(120)
 class EndOfANodeTest {
 

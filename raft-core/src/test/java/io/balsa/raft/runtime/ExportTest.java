@@ -31,7 +31,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("An exported snapshot")
+@DisplayName("ExportTest: An exported snapshot")
 class ExportTest {
 
     @AutoClose

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A restored or forced sole voter")
+@DisplayName("ForcedSoleVoterTest: A restored or forced sole voter")
 final class ForcedSoleVoterTest {
 
     private static final Duration MANY_TIMEOUTS = Duration.ofSeconds(20);

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The proposals that a follower forwards to its leader")
+@DisplayName("ForwardedBytesTest: The proposals that a follower forwards to its leader")
 class ForwardedBytesTest {
 
     @Test

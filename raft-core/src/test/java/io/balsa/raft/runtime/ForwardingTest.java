@@ -36,7 +36,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** The outcome of a proposal that a follower forwards, as the cluster and the follower's caller see it. */
-@DisplayName("A proposal submitted to a follower")
+@DisplayName("ForwardingTest: A proposal submitted to a follower")
 class ForwardingTest {
 
     private final SteppedCluster cluster = new SteppedCluster(

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A frame")
+@DisplayName("FramesTest: A frame")
 class FramesTest {
 
     private static ByteBuffer encoded(io.balsa.raft.message.Message message) {

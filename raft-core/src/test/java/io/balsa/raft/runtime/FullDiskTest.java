@@ -20,7 +20,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("A node whose disk is full")
+@DisplayName("FullDiskTest: A node whose disk is full")
 class FullDiskTest {
 
     private static void assertRefused(CompletableFuture<?> proposal) {

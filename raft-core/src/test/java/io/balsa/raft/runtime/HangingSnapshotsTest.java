@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests application code that never returns, even when interrupted, on real threads. */
-@DisplayName("Closing a node, when a snapshot hangs")
+@DisplayName("HangingSnapshotsTest: Closing a node, when a snapshot hangs")
 @Timeout(120)
 class HangingSnapshotsTest {
 

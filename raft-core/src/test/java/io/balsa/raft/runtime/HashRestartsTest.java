@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The comparison of results")
+@DisplayName("HashRestartsTest: The comparison of results")
 class HashRestartsTest {
 
     private static final Duration LONG = Duration.ofSeconds(6);

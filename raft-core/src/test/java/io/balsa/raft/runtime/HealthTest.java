@@ -35,7 +35,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** An agent is blocked by stepping the consensus agent and the clock from inside the application's code. */
-@DisplayName("Status and health")
+@DisplayName("HealthTest: Status and health")
 class HealthTest {
 
     @AutoClose

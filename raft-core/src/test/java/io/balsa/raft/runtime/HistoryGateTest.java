@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The history gate")
+@DisplayName("HistoryGateTest: The history gate")
 final class HistoryGateTest {
 
     @AutoClose

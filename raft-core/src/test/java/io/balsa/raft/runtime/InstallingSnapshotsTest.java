@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("A leader's snapshot")
+@DisplayName("InstallingSnapshotsTest: A leader's snapshot")
 class InstallingSnapshotsTest {
 
     private static final Membership LATER = voters(1, 2, 3, 4);

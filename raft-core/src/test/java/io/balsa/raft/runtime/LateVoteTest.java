@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A vote that arrives late")
+@DisplayName("LateVoteTest: A vote that arrives late")
 final class LateVoteTest {
 
     @AutoClose

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** The lease of an election timeout of 1 s, less a tenth for clocks that differ, lasts 900 ms. */
-@DisplayName("A read under a lease")
+@DisplayName("LeaseReadsTest: A read under a lease")
 class LeaseReadsTest {
 
     private static final RaftConfig LEASES =

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Before it bootstraps, an empty self-managed node")
+@DisplayName("ListeningTest: Before it bootstraps, an empty self-managed node")
 final class ListeningTest {
 
     private static final RaftConfig CONFIG = SteppedNode.config()

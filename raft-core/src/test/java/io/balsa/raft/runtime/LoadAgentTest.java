@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The load agent")
+@DisplayName("LoadAgentTest: The load agent")
 class LoadAgentTest {
 
     private static final RaftConfig NO_CACHE =

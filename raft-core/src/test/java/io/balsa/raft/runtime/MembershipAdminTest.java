@@ -40,7 +40,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The membership admin API")
+@DisplayName("MembershipAdminTest: The membership admin API")
 class MembershipAdminTest {
 
     private static final NodeId FOUR = NodeId.of(4);

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The first command of a new cluster, while a voter's reply to the level survey is late,")
+@DisplayName(
+        "MixedBootstrapTest: The first command of a new cluster, while a voter's reply to the level survey is late,")
 class MixedBootstrapTest {
 
     @AutoClose

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * An agent that has taken what waited, and fails or hangs before it is done with it. One that hangs is one in whose hands the
  * node is closed, and which does not hear that it is to stop.
  */
-@DisplayName("Every request is completed")
+@DisplayName("NobodyWaitsForEverTest: Every request is completed")
 class NobodyWaitsForEverTest {
 
     private final List<String> trace = new ArrayList<>();

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@DisplayName("The events of a cluster")
+@DisplayName("NodeEventsTest: The events of a cluster")
 @Timeout(120)
 class NodeEventsTest {
 

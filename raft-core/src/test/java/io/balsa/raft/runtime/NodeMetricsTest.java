@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("A node's metrics")
+@DisplayName("NodeMetricsTest: A node's metrics")
 @Timeout(120)
 class NodeMetricsTest {
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("With forwarding, when the leadership moves")
+@DisplayName("PlannedChangeTest: With forwarding, when the leadership moves")
 class PlannedChangeTest {
 
     private static final Duration MOMENT = Duration.ofMillis(200);

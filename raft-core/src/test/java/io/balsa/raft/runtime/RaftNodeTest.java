@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A cluster of nodes")
+@DisplayName("RaftNodeTest: A cluster of nodes")
 class RaftNodeTest {
 
     @Test

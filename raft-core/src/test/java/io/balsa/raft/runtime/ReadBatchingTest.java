@@ -18,7 +18,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** A follower asks the leader once for each group of reads. The first was just confirmed, and its apply agent has not served it yet. */
-@DisplayName("Reads that arrive while earlier reads are about to complete")
+@DisplayName("ReadBatchingTest: Reads that arrive while earlier reads are about to complete")
 class ReadBatchingTest {
 
     @AutoClose

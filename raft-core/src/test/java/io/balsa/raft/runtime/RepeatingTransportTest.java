@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Real nodes on a transport that repeats frames")
+@DisplayName("RepeatingTransportTest: Real nodes on a transport that repeats frames")
 class RepeatingTransportTest {
 
     /** Remembers the last append from each peer, and can deliver it again. Reports no dead peers. */

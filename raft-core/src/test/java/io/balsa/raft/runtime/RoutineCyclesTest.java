@@ -36,7 +36,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** The agents run only when they are woken, so a deferred report stays queued as it does under a real scheduler (ADR 107). */
-@DisplayName("A steady cluster")
+@DisplayName("RoutineCyclesTest: A steady cluster")
 final class RoutineCyclesTest {
 
     private static final Duration HEARTBEAT = Duration.ofMillis(100);

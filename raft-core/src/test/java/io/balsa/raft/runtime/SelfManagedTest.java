@@ -51,7 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("In a self-managed cluster")
+@DisplayName("SelfManagedTest: In a self-managed cluster")
 final class SelfManagedTest {
 
     private static final RaftConfig CONFIG = SteppedNode.config().preVote(true).build();

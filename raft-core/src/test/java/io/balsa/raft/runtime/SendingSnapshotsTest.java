@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A leader that has compacted the entries that a follower needs")
+@DisplayName("SendingSnapshotsTest: A leader that has compacted the entries that a follower needs")
 class SendingSnapshotsTest {
 
     private static final RaftConfig CONFIG = SteppedNode.config()

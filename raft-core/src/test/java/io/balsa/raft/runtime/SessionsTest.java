@@ -24,7 +24,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Sessions on real nodes: a session's command takes effect once, even if replies are lost (section 6.3). */
-@DisplayName("A session on a cluster")
+@DisplayName("SessionsTest: A session on a cluster")
 class SessionsTest {
 
     private static final long LONG = 1_000_000;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A node's own snapshot")
+@DisplayName("SnapshotsTest: A node's own snapshot")
 class SnapshotsTest {
 
     private static final Membership THREE_VOTERS = voters(1, 2, 3);

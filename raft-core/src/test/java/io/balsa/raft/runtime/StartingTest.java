@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("Starting a node")
+@DisplayName("StartingTest: Starting a node")
 @Timeout(120)
 class StartingTest {
 

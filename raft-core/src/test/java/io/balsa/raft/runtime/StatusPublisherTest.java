@@ -24,7 +24,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@DisplayName("The status of a node")
+@DisplayName("StatusPublisherTest: The status of a node")
 @Timeout(120)
 class StatusPublisherTest {
 

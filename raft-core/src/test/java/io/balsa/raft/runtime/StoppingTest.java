@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real threads: how a node ends, and who hears of it. */
-@DisplayName("Closing a node")
+@DisplayName("StoppingTest: Closing a node")
 @Timeout(120)
 class StoppingTest {
 

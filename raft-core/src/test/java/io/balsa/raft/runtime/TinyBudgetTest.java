@@ -19,7 +19,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** More comes than a node may hold: it says so, stays within its budget, and recovers by itself. */
-@DisplayName("A node with a tiny memory budget")
+@DisplayName("TinyBudgetTest: A node with a tiny memory budget")
 class TinyBudgetTest {
 
     private static final int COMMAND = 1000;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** One test for each way in which a request fails. */
-@DisplayName("A request fails")
+@DisplayName("TypedFailuresTest: A request fails")
 class TypedFailuresTest {
 
     private static void assertNotLeader(CompletableFuture<?> future, boolean knowsLeader) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("Marked stores whose first entry, from an earlier release, names no store")
+@DisplayName("UnnamedVotersTest: Marked stores whose first entry, from an earlier release, names no store")
 final class UnnamedVotersTest {
 
     private static final Duration MANY_TIMEOUTS = Duration.ofSeconds(20);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** A leader with "a" on its way: its disk had it for 3 ms, and no follower has answered yet. */
-@DisplayName("A proposal made while other commands are in flight")
+@DisplayName("WaitingForAnswersTest: A proposal made while other commands are in flight")
 class WaitingForAnswersTest {
 
     private static final Duration WRITE = Duration.ofMillis(3);

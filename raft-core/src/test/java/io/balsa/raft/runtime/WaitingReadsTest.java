@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A follower")
+@DisplayName("WaitingReadsTest: A follower")
 class WaitingReadsTest {
 
     private static final RaftConfig CONFIG =

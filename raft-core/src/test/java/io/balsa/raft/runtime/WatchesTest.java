@@ -42,7 +42,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A watch on real nodes")
+@DisplayName("WatchesTest: A watch on real nodes")
 class WatchesTest {
 
     private static final Duration HOUR = Duration.ofHours(1);

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("A session reply")
+@DisplayName("SessionAnswerTest: A session reply")
 class SessionAnswerTest {
 
     private static final byte[] HI = {0x68, 0x69};

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("In a random history of sessions")
+@DisplayName("SessionHistoryTest: In a random history of sessions")
 class SessionHistoryTest {
 
     private static final SessionLimits SMALL = new SessionLimits(5, 6, 14, 40, 60);

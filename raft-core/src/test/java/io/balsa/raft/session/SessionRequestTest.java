@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("A session request")
+@DisplayName("SessionRequestTest: A session request")
 class SessionRequestTest {
 
     static Stream<Arguments> golden() {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("A snapshot's session section")
+@DisplayName("SessionSectionTest: A snapshot's session section")
 class SessionSectionTest {
 
     private static final SessionLimits LIMITS = new SessionLimits(2, 4, 5, 8, 12);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("Thesis 6.3: a session table")
+@DisplayName("SessionTableTest: Thesis 6.3: a session table")
 class SessionTableTest {
 
     private static final long LONG = 1_000_000;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("The encoding of a run of entries")
+@DisplayName("EntryRunEncodingTest: The encoding of a run of entries")
 class EntryRunEncodingTest {
 
     /** Entries 258 and 259 of term 7, with the payload "hi" and an empty one. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("A run of entries")
+@DisplayName("EntryRunTest: A run of entries")
 class EntryRunTest {
 
     /** Entries 10, 11, 12 and 13 of term 3, of which 11 and 13 have no payload. */

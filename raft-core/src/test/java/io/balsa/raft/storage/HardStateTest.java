@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A hard state")
+@DisplayName("HardStateTest: A hard state")
 class HardStateTest {
 
     private static final Optional<NodeId> VOTE = Optional.of(NodeId.of(2));

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("A position in the log")
+@DisplayName("LogPositionTest: A position in the log")
 class LogPositionTest {
 
     @ParameterizedTest(name = "{0}/{1} is at least as up-to-date as {2}/{3}: {4}")

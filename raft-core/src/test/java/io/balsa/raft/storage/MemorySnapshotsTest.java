@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Covers the snapshot behaviour of {@link MemoryStorage} that the testkit's conformance suite does not. */
-@DisplayName("Snapshots in memory")
+@DisplayName("MemorySnapshotsTest: Snapshots in memory")
 class MemorySnapshotsTest {
 
     private final MemoryStorage memory = new MemoryStorage();

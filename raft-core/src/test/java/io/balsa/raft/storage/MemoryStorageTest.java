@@ -17,7 +17,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Covers the behaviour of {@link MemoryStorage} that the testkit's conformance suite does not. */
-@DisplayName("A MemoryStorage")
+@DisplayName("MemoryStorageTest: A MemoryStorage")
 class MemoryStorageTest {
 
     static final NodeIdentity SELF = new NodeIdentity("orders", NodeId.of(1), 4711);

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("Settings given as text")
+@DisplayName("ParsersTest: Settings given as text")
 class ParsersTest {
 
     @ParameterizedTest

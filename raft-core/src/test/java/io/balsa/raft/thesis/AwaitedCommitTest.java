@@ -15,7 +15,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** When a leader spends a message on announcing a commit. */
-@DisplayName("A commit that a follower awaits")
+@DisplayName("AwaitedCommitTest: A commit that a follower awaits")
 class AwaitedCommitTest {
 
     private final TestServer leader = Setup.cluster(3).leader(1);

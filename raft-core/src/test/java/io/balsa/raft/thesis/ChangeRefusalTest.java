@@ -30,7 +30,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** One test for each reason for which the core refuses an operator's request. A refusal appends nothing. */
-@DisplayName("An operator's request is refused")
+@DisplayName("ChangeRefusalTest: An operator's request is refused")
 class ChangeRefusalTest {
 
     private static void assertRefused(TestServer server, Consumer<TestServer> request, ChangeRefusal reason) {

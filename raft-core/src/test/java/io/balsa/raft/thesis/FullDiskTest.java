@@ -35,7 +35,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Full disks, which the dissertation does not cover. */
-@DisplayName("A server whose disk is full")
+@DisplayName("FullDiskTest: A server whose disk is full")
 class FullDiskTest {
 
     private static void fillDisk(TestServer server) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * The cases in which a server need not wait for an election timeout, because there seems to be no live leader to
  * disrupt (ADR 33). A leader is <em>gone</em> when the transport reports its process as dead.
  */
-@DisplayName("Beyond the dissertation: early elections when the leader is gone")
+@DisplayName("LostLeaderTest: Beyond the dissertation: early elections when the leader is gone")
 class LostLeaderTest {
 
     private static final long SOON = ELECTION_TIMEOUT / 4;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Messages can be delayed, so a reply from a server's lost store may arrive after one from its new store (ADR 25).
  */
-@DisplayName("A follower that was wiped")
+@DisplayName("LostStoreTest: A follower that was wiped")
 class LostStoreTest {
 
     private static final long OLD_STORE = 998;

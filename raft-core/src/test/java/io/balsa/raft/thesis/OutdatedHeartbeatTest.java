@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Beyond the dissertation: overtaken and duplicated heartbeats")
+@DisplayName("OutdatedHeartbeatTest: Beyond the dissertation: overtaken and duplicated heartbeats")
 class OutdatedHeartbeatTest {
 
     private static final long NEWEST_ROUND = 100;

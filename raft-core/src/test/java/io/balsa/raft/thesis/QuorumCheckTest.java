@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("A change that lowers the number of voters")
+@DisplayName("QuorumCheckTest: A change that lowers the number of voters")
 class QuorumCheckTest {
 
     private TestServer leader = Setup.cluster(3).log(1, 1).leader(1);

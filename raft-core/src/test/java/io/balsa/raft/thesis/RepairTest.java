@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /** Log repair. Other servers rely on a server's acknowledgements, even if its disk has since lost the entries. */
-@DisplayName("A server that has lost acknowledged entries to corruption")
+@DisplayName("RepairTest: A server that has lost acknowledged entries to corruption")
 class RepairTest {
 
     /** A server in term 2 that had three entries, of terms 1, 1 and 2, and lost those from {@code fromIndex} on. */

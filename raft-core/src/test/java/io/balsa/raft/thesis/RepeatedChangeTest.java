@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  * while the earlier one still waits for its learner to catch up. Requests are numbered from 1, in the order they are
  * made.
  */
-@DisplayName("A membership change")
+@DisplayName("RepeatedChangeTest: A membership change")
 class RepeatedChangeTest {
 
     private static final MembershipChange ADD = begin().addVoter(member(4));

@@ -31,7 +31,7 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Beyond the dissertation: repeated appends, snapshot chunks and vote requests")
+@DisplayName("RepeatedMessagesTest: Beyond the dissertation: repeated appends, snapshot chunks and vote requests")
 class RepeatedMessagesTest {
 
     private static final AppendEntries APPEND = append(1, at(2, 1), 0, run(3, 1, "x"));

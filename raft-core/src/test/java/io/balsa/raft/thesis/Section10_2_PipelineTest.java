@@ -27,7 +27,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** A leader of three servers that pipelines entries to its followers, and backtracks when messages are lost. */
-@DisplayName("Section 10.2: a leader")
+@DisplayName("Section10_2_PipelineTest: Section 10.2: a leader")
 class Section10_2_PipelineTest {
 
     private static List<AppendEntries> sentToTwo(TestServer leader) {

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Section 3.10: leadership transfer. */
-@DisplayName("Section 3.10: leadership transfer")
+@DisplayName("Section3_10_TransferTest: Section 3.10: leadership transfer")
 class Section3_10_TransferTest {
 
     private static TestServer leader() {

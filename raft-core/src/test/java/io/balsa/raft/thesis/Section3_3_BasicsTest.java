@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The rules for all servers: how a server handles its own term and the terms in messages. */
-@DisplayName("Section 3.3: a server")
+@DisplayName("Section3_3_BasicsTest: Section 3.3: a server")
 class Section3_3_BasicsTest {
 
     @Test

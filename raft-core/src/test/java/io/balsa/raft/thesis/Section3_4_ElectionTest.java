@@ -30,7 +30,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Leader election, without PreVote, which has a section of its own. */
-@DisplayName("Section 3.4: in an election")
+@DisplayName("Section3_4_ElectionTest: Section 3.4: in an election")
 class Section3_4_ElectionTest {
 
     private static RequestVoteReply vote(long term, NodeId from, NodeId to) {

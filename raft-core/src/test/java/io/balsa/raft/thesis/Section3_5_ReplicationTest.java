@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Log replication: the AppendEntries RPC, and the commit index. */
-@DisplayName("Section 3.5")
+@DisplayName("Section3_5_ReplicationTest: Section 3.5")
 class Section3_5_ReplicationTest {
 
     private static AppendEntriesAccepted accepted(long term, long matchIndex) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The election restriction, and the rule for committing entries of earlier terms. */
-@DisplayName("Section 3.6")
+@DisplayName("Section3_6_SafetyTest: Section 3.6")
 class Section3_6_SafetyTest {
 
     @ParameterizedTest(name = "candidate {0}/{1}, voter 3/2: {2}")

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Follower and candidate crashes. */
-@DisplayName("Section 3.7: if a follower or candidate crashes")
+@DisplayName("Section3_7_CrashesTest: Section 3.7: if a follower or candidate crashes")
 class Section3_7_CrashesTest {
 
     @Test

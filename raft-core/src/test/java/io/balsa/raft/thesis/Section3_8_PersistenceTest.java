@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The state that must be durable before a message reports it. */
-@DisplayName("Section 3.8: a server")
+@DisplayName("Section3_8_PersistenceTest: Section 3.8: a server")
 class Section3_8_PersistenceTest {
 
     static Stream<Message> requestsThatNeedAWrite() {

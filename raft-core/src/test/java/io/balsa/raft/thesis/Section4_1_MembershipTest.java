@@ -31,7 +31,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Section 4.1: one server at a time. */
-@DisplayName("Section 4.1: a change of one server")
+@DisplayName("Section4_1_MembershipTest: Section 4.1: a change of one server")
 class Section4_1_MembershipTest {
 
     @Test

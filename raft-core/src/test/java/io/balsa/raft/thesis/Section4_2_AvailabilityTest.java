@@ -45,7 +45,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Section 4.2: availability while servers are added and removed. */
-@DisplayName("Section 4.2: a change of one server")
+@DisplayName("Section4_2_AvailabilityTest: Section 4.2: a change of one server")
 class Section4_2_AvailabilityTest {
 
     // --- 4.2.1 ---

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Section 4.3: arbitrary changes, through a configuration in which two sets of servers decide together. */
-@DisplayName("Section 4.3: joint consensus")
+@DisplayName("Section4_3_JointConsensusTest: Section 4.3: joint consensus")
 class Section4_3_JointConsensusTest {
 
     /** The leader of voters 1 to 3, with the up-to-date learners 4 and 5. */

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Figure 5.3, at the server that receives a snapshot. */
-@DisplayName("Figure 5.3: a server that receives InstallSnapshot")
+@DisplayName("Section5_InstallSnapshotTest: Figure 5.3: a server that receives InstallSnapshot")
 class Section5_InstallSnapshotTest {
 
     private static final Membership SNAPSHOT_MEMBERSHIP = ofVoters(1, 2, 3, 4);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Section 5.1 to 5.3, at the server that takes snapshots and sends them. */
-@DisplayName("Section 5: a server that takes and sends snapshots")
+@DisplayName("Section5_SnapshotsTest: Section 5: a server that takes and sends snapshots")
 class Section5_SnapshotsTest {
 
     private static final LogPosition SNAPSHOT = at(4, 2);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Section 6.4.1: reads that rely on clocks. */
-@DisplayName("Section 6.4.1: leases")
+@DisplayName("Section6_4_1_LeaseTest: Section 6.4.1: leases")
 class Section6_4_1_LeaseTest {
 
     private static final long LEASE = ELECTION_TIMEOUT * 9 / 10;

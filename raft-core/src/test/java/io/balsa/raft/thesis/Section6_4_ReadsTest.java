@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Reads: at the leader, and at followers that ask it. */
-@DisplayName("Section 6.4: a read")
+@DisplayName("Section6_4_ReadsTest: Section 6.4: a read")
 class Section6_4_ReadsTest {
 
     private static void read(TestServer server, long id) {

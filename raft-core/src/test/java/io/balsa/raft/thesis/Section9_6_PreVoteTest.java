@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** PreVote, leader stickiness (section 4.2.3) and CheckQuorum (section 6.2). */
-@DisplayName("Section 9.6, 4.2.3, 6.2")
+@DisplayName("Section9_6_PreVoteTest: Section 9.6, 4.2.3, 6.2")
 class Section9_6_PreVoteTest {
 
     private static TestServer preCandidate() {

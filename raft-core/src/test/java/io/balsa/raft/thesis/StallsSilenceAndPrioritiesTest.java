@@ -33,7 +33,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Cases that the dissertation does not cover: stalled disks, silent peers, priorities and toggling PreVote. */
-@DisplayName("Beyond the dissertation")
+@DisplayName("StallsSilenceAndPrioritiesTest: Beyond the dissertation")
 class StallsSilenceAndPrioritiesTest {
 
     private static final long MAX_SYNC = 50_000_000;

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Tests the guard against servers that lose their disk and return with their old id (ADR 25). */
-@DisplayName("A server that has lost its disk")
+@DisplayName("WipedVoterTest: A server that has lost its disk")
 class WipedVoterTest {
 
     private static final long NEW_STORE = 999;

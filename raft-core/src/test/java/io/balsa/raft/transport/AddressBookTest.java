@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("An address book")
+@DisplayName("AddressBookTest: An address book")
 class AddressBookTest {
 
     private static final NodeId PEER = NodeId.of(1);

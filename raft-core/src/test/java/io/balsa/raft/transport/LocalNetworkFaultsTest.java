@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A local network with faults")
+@DisplayName("LocalNetworkFaultsTest: A local network with faults")
 class LocalNetworkFaultsTest {
 
     private static final NodeId N1 = NodeId.of(1);

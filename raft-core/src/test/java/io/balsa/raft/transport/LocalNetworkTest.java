@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("A local network")
+@DisplayName("LocalNetworkTest: A local network")
 class LocalNetworkTest {
 
     @AutoClose

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The thread of a local network")
+@DisplayName("LocalNetworkThreadTest: The thread of a local network")
 class LocalNetworkThreadTest {
 
     @AutoClose

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The publisher of a watch")
+@DisplayName("WatchPublisherTest: The publisher of a watch")
 class WatchPublisherTest {
 
     private static final Protocol<String, String, String, String> TEXT =

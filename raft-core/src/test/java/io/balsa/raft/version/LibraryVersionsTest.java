@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("The check of the libraries' versions")
+@DisplayName("LibraryVersionsTest: The check of the libraries' versions")
 final class LibraryVersionsTest {
 
     private static final Library CORE = LibraryVersions.LIBRARIES.get(0);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-@DisplayName("An HTTP listener")
+@DisplayName("HttpListenerTest: An HTTP listener")
 class HttpListenerTest {
 
     private static final int ROUNDS = 40;

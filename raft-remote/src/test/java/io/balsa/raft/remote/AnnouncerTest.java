@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("Health reports an endpoint's task while it keeps failing")
+@DisplayName("AnnouncerTest: Health reports an endpoint's task while it keeps failing")
 @Timeout(90)
 class AnnouncerTest {
 

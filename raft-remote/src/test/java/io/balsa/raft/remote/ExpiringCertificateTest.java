@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("A client certificate near its expiry")
+@DisplayName("ExpiringCertificateTest: A client certificate near its expiry")
 @Timeout(90)
 class ExpiringCertificateTest {
 

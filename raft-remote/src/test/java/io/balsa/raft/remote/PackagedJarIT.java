@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Document;
 
-@DisplayName("The published raft-remote")
+@DisplayName("PackagedJarIT: The published raft-remote")
 class PackagedJarIT {
 
     private static final String PROGRAM = """

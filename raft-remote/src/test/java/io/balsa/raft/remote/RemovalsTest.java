@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@DisplayName("Removed nodes and deleted groups are forgotten")
+@DisplayName("RemovalsTest: Removed nodes and deleted groups are forgotten")
 @Timeout(60)
 class RemovalsTest {
 

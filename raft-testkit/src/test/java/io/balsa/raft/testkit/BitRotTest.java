@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A bit flip in synced data")
+@DisplayName("BitRotTest: A bit flip in synced data")
 @Tag("long")
 class BitRotTest {
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that {@link SimulatedDisk} behaves like {@link NioDisk}, with a shared contract and with the same random calls
  * on both.
  */
-@DisplayName("The simulated and the real disk")
+@DisplayName("DiskConformanceTest: The simulated and the real disk")
 class DiskConformanceTest {
 
     @TempDir

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A file storage on a faulty disk")
+@DisplayName("DiskFailureTest: A file storage on a faulty disk")
 class DiskFailureTest {
 
     private static final int SEED = 11;

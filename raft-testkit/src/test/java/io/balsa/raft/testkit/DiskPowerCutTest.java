@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("A power cut in a file storage")
+@DisplayName("DiskPowerCutTest: A power cut in a file storage")
 class DiskPowerCutTest {
 
     private static final List<Crash> MODES = List.of(Crash.values());

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  * Repeatedly cuts the power of three real nodes with file storages, stepped on one thread. Unlike a killed process, a
  * power cut also loses the page cache.
  */
-@DisplayName("When the power of a whole cluster is cut")
+@DisplayName("PowerCutTest: When the power of a whole cluster is cut")
 class PowerCutTest {
 
     private static final int CUTS = 50;

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("A simulated disk")
+@DisplayName("SimulatedDiskTest: A simulated disk")
 class SimulatedDiskTest {
 
     private final Draws draws = new Draws(1);

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A simulation of a user's state machine")
+@DisplayName("SimulationCapabilitiesTest: A simulation of a user's state machine")
 class SimulationCapabilitiesTest {
 
     private static final class WrongBatches implements BatchStateMachine {

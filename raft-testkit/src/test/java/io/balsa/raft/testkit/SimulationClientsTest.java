@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("long")
-@DisplayName("A simulation with the application's own clients")
+@DisplayName("SimulationClientsTest: A simulation with the application's own clients")
 class SimulationClientsTest {
 
     private static final Duration LEASE = Duration.ofSeconds(1);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A simulation closes every state machine and snapshot writer once")
+@DisplayName("SimulationClosesTest: A simulation closes every state machine and snapshot writer once")
 class SimulationClosesTest {
 
     private final List<Database> created = new ArrayList<>();

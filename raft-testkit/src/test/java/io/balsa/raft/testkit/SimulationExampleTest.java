@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The example of docs/guides/simulation.md, in the three forms that it names. */
-@DisplayName("A bank")
+@DisplayName("SimulationExampleTest: A bank")
 @Tag("long")
 class SimulationExampleTest {
 

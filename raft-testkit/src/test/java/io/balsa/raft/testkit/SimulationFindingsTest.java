@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A simulation finds a state machine that")
+@DisplayName("SimulationFindingsTest: A simulation finds a state machine that")
 class SimulationFindingsTest {
 
     /** Computes the result of the n-th command in the m-th state machine instance; both numbers start at 1. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("long")
-@DisplayName("A simulation of a state machine with snapshots")
+@DisplayName("SimulationSnapshotsTest: A simulation of a state machine with snapshots")
 class SimulationSnapshotsTest {
 
     private static final int SEEDS = 12;

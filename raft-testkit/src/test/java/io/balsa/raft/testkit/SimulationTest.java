@@ -14,7 +14,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A simulation of a state machine")
+@DisplayName("SimulationTest: A simulation of a state machine")
 class SimulationTest {
 
     private static final int SEEDS = Integer.getInteger("seeds", 60);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("long")
-@DisplayName("A simulation of a timed state machine")
+@DisplayName("SimulationTimeTest: A simulation of a timed state machine")
 class SimulationTimeTest {
 
     private static <M extends Alarms> Simulation<M> simulationOf(Supplier<M> machines, int seeds) {

@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A file storage")
+@DisplayName("StorageLeakTest: A file storage")
 class StorageLeakTest {
 
     private static final Membership MEMBERS = Membership.ofVoters(List.of(Member.of(1, "one")));

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * before.
  */
 @Tag("long")
-@DisplayName("A durable vote")
+@DisplayName("VoteSurvivesRepairTest: A durable vote")
 class VoteSurvivesRepairTest {
 
     private static final NodeIdentity SELF = new NodeIdentity("test", new NodeId(1), 0);

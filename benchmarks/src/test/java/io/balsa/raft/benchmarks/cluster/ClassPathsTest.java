@@ -13,7 +13,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("The class path of another build")
+@DisplayName("ClassPathsTest: The class path of another build")
 final class ClassPathsTest {
 
     @Test

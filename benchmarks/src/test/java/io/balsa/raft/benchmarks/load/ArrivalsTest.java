@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Independent arrivals")
+@DisplayName("ArrivalsTest: Independent arrivals")
 final class ArrivalsTest {
 
     @Test

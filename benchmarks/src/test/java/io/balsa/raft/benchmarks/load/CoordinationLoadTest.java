@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A coordination load")
+@DisplayName("CoordinationLoadTest: A coordination load")
 final class CoordinationLoadTest {
 
     private final CountDownLatch requests = new CountDownLatch(50);

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The failures of a load")
+@DisplayName("FailuresTest: The failures of a load")
 final class FailuresTest {
 
     @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("A load")
+@DisplayName("LoadTest: A load")
 final class LoadTest {
 
     private final Queue<CompletableFuture<Object>> asked = new ConcurrentLinkedQueue<>();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("The machine's readings")
+@DisplayName("MachineTest: The machine's readings")
 final class MachineTest {
 
     private static final int KERNEL_THREAD = 0x0020_8040;

@@ -6,7 +6,7 @@ import java.lang.reflect.Method;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The metered disk")
+@DisplayName("MeteredDiskTest: The metered disk")
 final class MeteredDiskTest {
 
     @Test

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import tools.jackson.databind.json.JsonMapper;
 
-@DisplayName("The performance page")
+@DisplayName("PageTest: The performance page")
 final class PageTest {
 
     private static final String MEDIANS = """

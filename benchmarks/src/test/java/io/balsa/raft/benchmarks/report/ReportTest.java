@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-@DisplayName("A report")
+@DisplayName("ReportTest: A report")
 final class ReportTest {
 
     private static final Setting ONE = Setting.of("concurrency", 1);

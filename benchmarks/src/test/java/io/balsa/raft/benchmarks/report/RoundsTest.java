@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("A round")
+@DisplayName("RoundsTest: A round")
 final class RoundsTest {
 
     private static final Setting SETTING = Setting.of("concurrency", 1);

@@ -10,7 +10,7 @@ import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The JIT warm-up")
+@DisplayName("WarmUpTest: The JIT warm-up")
 final class WarmUpTest {
 
     private double clockSeconds;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("The two ends of a plain socket or HTTP connection")
+@DisplayName("MessageEndTest: The two ends of a plain socket or HTTP connection")
 final class MessageEndTest {
 
     private static final int MESSAGES = 20_000;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@DisplayName("The latency histograms")
+@DisplayName("DurationTimersTest: The latency histograms")
 @Timeout(30)
 class DurationTimersTest {
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Derives the page's tables from the series that running nodes and hosts publish. */
-@DisplayName("docs/reference/metrics.md")
+@DisplayName("MetricsPageTest: docs/reference/metrics.md")
 @Timeout(30)
 class MetricsPageTest {
 

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("The Micrometer binder")
+@DisplayName("RaftMeterBinderTest: The Micrometer binder")
 @Timeout(30)
 class RaftMeterBinderTest {
 

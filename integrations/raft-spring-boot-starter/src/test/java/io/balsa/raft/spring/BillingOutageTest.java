@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("Three Spring Boot processes from one application.yml")
+@DisplayName("BillingOutageTest: Three Spring Boot processes from one application.yml")
 @Tag("soak")
 @Timeout(600)
 class BillingOutageTest {

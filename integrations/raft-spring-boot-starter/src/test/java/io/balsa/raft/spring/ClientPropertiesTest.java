@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
-@DisplayName("The client's properties")
+@DisplayName("ClientPropertiesTest: The client's properties")
 class ClientPropertiesTest {
 
     @ParameterizedTest(name = "{0}")

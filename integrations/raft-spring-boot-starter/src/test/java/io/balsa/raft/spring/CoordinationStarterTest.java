@@ -46,7 +46,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-@DisplayName("The starter's coordination")
+@DisplayName("CoordinationStarterTest: The starter's coordination")
 @Timeout(60)
 @Tag("long")
 class CoordinationStarterTest {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
-@DisplayName("A lock of the registry")
+@DisplayName("FencedLockTest: A lock of the registry")
 @Timeout(120)
 class FencedLockTest {
 

@@ -45,7 +45,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-@DisplayName("Spring Boot applications that run hosts")
+@DisplayName("HostClusterTest: Spring Boot applications that run hosts")
 @Tag("long")
 @Timeout(120)
 class HostClusterTest {

@@ -45,7 +45,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-@DisplayName("The Spring Boot starter, given a GroupSetup")
+@DisplayName("HostStarterTest: The Spring Boot starter, given a GroupSetup")
 @Timeout(60)
 @Tag("long")
 class HostStarterTest {

@@ -33,7 +33,7 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 
-@DisplayName("The starter's in-memory node")
+@DisplayName("InMemoryStarterTest: The starter's in-memory node")
 @Timeout(60)
 @Tag("long")
 class InMemoryStarterTest {

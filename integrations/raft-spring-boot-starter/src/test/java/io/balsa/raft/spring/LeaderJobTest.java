@@ -11,7 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A leader job")
+@DisplayName("LeaderJobTest: A leader job")
 class LeaderJobTest {
 
     private final List<String> calls = new CopyOnWriteArrayList<>();

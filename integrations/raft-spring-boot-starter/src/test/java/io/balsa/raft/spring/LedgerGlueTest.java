@@ -20,7 +20,7 @@ import sqliteledger.Book.Deposit;
 import sqliteledger.Book.Transfer;
 import sqliteledger.Ledger;
 
-@DisplayName("The Spring ledger")
+@DisplayName("LedgerGlueTest: The Spring ledger")
 @Tag("long")
 class LedgerGlueTest {
 

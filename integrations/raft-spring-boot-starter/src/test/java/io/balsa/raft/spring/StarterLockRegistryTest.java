@@ -21,7 +21,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
 
-@DisplayName("The starter's LockRegistry bean")
+@DisplayName("StarterLockRegistryTest: The starter's LockRegistry bean")
 @Timeout(60)
 class StarterLockRegistryTest {
 

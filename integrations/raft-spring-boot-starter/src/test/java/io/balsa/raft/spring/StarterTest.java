@@ -62,7 +62,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-@DisplayName("The Spring Boot starter")
+@DisplayName("StarterTest: The Spring Boot starter")
 @Timeout(60)
 class StarterTest {
 

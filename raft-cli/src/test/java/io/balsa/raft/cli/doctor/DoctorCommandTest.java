@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine.Command;
 
-@DisplayName("The help of doctor")
+@DisplayName("DoctorCommandTest: The help of doctor")
 class DoctorCommandTest {
 
     @ParameterizedTest

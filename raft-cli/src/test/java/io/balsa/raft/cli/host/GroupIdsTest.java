@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A list of group ranges")
+@DisplayName("GroupIdsTest: A list of group ranges")
 class GroupIdsTest {
 
     @Test

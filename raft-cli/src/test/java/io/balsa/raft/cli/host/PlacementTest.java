@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A placement")
+@DisplayName("PlacementTest: A placement")
 class PlacementTest {
 
     private final SortedMap<Integer, Placement.Members> groups = new TreeMap<>();

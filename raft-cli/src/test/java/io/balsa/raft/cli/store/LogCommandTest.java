@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-@DisplayName("balsa log")
+@DisplayName("LogCommandTest: balsa log")
 class LogCommandTest {
 
     private static final Membership FOUNDING = Membership.ofVoters(List.of(Member.of(1, "http://127.0.0.1:1")));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@DisplayName("An inbox")
+@DisplayName("InboxTest: An inbox")
 @Timeout(120)
 class InboxTest {
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("An agent's thread")
+@DisplayName("ThreadSchedulerTest: An agent's thread")
 class ThreadSchedulerTest {
 
     /** Runs what it is given. */

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A time budget")
+@DisplayName("TimeBudgetTest: A time budget")
 class TimeBudgetTest {
 
     private static final long MILLISECOND = 1_000_000;

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The apply agent")
+@DisplayName("ApplyAgentTest: The apply agent")
 class ApplyAgentTest {
 
     private record Range(long from, long to) {}

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The small things that count what waits. */
-@DisplayName("Byte budgets and their queues")
+@DisplayName("BudgetsTest: Byte budgets and their queues")
 @Timeout(120)
 class BudgetsTest {
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** The handoff from the consensus agent to the apply agent, at the moments at which it could go wrong. */
-@DisplayName("Between the consensus agent and the apply agent")
+@DisplayName("HandOverTest: Between the consensus agent and the apply agent")
 class HandOverTest {
 
     /** A budget so small that hardly any entry reaches the apply agent in memory. */

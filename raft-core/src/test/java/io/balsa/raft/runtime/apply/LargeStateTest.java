@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("With a state of 200 MB and commands of 100 bytes")
+@DisplayName("LargeStateTest: With a state of 200 MB and commands of 100 bytes")
 class LargeStateTest {
 
     private static final long STATE_BYTES = 200_000_000;

@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The watches of an apply agent")
+@DisplayName("ParkedReadsTest: The watches of an apply agent")
 class ParkedReadsTest {
 
     private static final long MILLISECOND = 1_000_000;

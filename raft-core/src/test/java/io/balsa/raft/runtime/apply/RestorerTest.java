@@ -34,7 +34,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** The storage keeps two snapshots, so publishing a third deletes the first, which the restorer was asked to restore. */
-@DisplayName("A snapshot that is to be restored")
+@DisplayName("RestorerTest: A snapshot that is to be restored")
 class RestorerTest {
 
     private static final NodeIdentity SELF = new NodeIdentity("test", SteppedNode.ONE, 7);

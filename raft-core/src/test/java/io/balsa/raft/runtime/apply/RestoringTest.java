@@ -42,7 +42,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A state machine whose snapshot is gone before it was restored, because there is a newer one,")
+@DisplayName(
+        "RestoringTest: A state machine whose snapshot is gone before it was restored, because there is a newer one,")
 class RestoringTest {
 
     private static final Membership MEMBERS = voters(1, 2, 3);

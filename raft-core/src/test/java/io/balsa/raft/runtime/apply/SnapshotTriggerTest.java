@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The next snapshot is due")
+@DisplayName("SnapshotTriggerTest: The next snapshot is due")
 class SnapshotTriggerTest {
 
     private final AppliedPosition position = new AppliedPosition(voters(1), true);

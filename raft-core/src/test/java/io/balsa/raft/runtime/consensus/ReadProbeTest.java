@@ -7,7 +7,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The wait of a follower's reads")
+@DisplayName("ReadProbeTest: The wait of a follower's reads")
 class ReadProbeTest {
 
     private final ReadProbe probe = new ReadProbe(null, null, () -> 0, 1000);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A bundler with several stripes")
+@DisplayName("BundlerTest: A bundler with several stripes")
 final class BundlerTest {
 
     private static final NodeId PEER = NodeId.of(2);

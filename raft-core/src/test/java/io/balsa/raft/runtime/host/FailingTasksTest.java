@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("Health reports a background task while it keeps failing")
+@DisplayName("FailingTasksTest: Health reports a background task while it keeps failing")
 @Timeout(30)
 final class FailingTasksTest {
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("When replicas move between hosts")
+@DisplayName("MovingReplicasTest: When replicas move between hosts")
 @Tag("long")
 class MovingReplicasTest {
 

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("When groups disagree about a host's address")
+@DisplayName("PeerDirectoryTest: When groups disagree about a host's address")
 class PeerDirectoryTest {
 
     private static final Member RIGHT = Member.of(4, "right");

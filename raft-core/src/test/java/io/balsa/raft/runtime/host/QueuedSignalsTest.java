@@ -6,7 +6,7 @@ import io.balsa.raft.runtime.agent.Hosting.Signal;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Of two signals that a busy replica has not taken yet")
+@DisplayName("QueuedSignalsTest: Of two signals that a busy replica has not taken yet")
 class QueuedSignalsTest {
 
     private final Signal acknowledgement = new Signal(Signal.Kind.ACKNOWLEDGE, 5, 39, 7);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("One state machine for several groups")
+@DisplayName("SharedStateMachineTest: One state machine for several groups")
 @Timeout(30)
 final class SharedStateMachineTest {
 

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The log agent")
+@DisplayName("LogAgentTest: The log agent")
 class LogAgentTest {
 
     private static final AppendEntriesAccepted UP_TO_2 = new AppendEntriesAccepted(1, ONE, TWO, 2);

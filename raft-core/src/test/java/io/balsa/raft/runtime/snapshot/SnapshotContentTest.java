@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The content of a snapshot")
+@DisplayName("SnapshotContentTest: The content of a snapshot")
 class SnapshotContentTest {
 
     private static final SnapshotContent.Captured OTHER = SnapshotContent.Captured.of(7, "sessions".getBytes(UTF_8));

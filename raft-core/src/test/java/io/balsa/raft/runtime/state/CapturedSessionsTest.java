@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The sessions of a snapshot")
+@DisplayName("CapturedSessionsTest: The sessions of a snapshot")
 class CapturedSessionsTest {
 
     private static final SessionLimits LIMITS = SessionLimits.STANDARD;

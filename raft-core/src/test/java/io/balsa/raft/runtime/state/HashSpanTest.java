@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A span of hashes")
+@DisplayName("HashSpanTest: A span of hashes")
 public class HashSpanTest {
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A window of hashes")
+@DisplayName("HashWindowTest: A window of hashes")
 class HashWindowTest {
 
     private static final int INTERVAL = 4;

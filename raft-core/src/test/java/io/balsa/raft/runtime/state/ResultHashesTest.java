@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The hashes of applied entries")
+@DisplayName("ResultHashesTest: The hashes of applied entries")
 class ResultHashesTest {
 
     private static final List<byte[]> PAYLOADS =

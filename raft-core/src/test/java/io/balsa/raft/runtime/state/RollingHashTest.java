@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The rolling hash")
+@DisplayName("RollingHashTest: The rolling hash")
 class RollingHashTest {
 
     private static final byte[] NOTHING = {};

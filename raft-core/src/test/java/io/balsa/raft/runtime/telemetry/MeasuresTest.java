@@ -14,7 +14,7 @@ import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Histograms, stopwatches and rates")
+@DisplayName("MeasuresTest: Histograms, stopwatches and rates")
 class MeasuresTest {
 
     @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The role log")
+@DisplayName("RoleLogTest: The role log")
 class RoleLogTest {
 
     private static final NodeId ONE = NodeId.of(1);

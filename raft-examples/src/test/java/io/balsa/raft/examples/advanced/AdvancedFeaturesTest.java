@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-@DisplayName("The advanced features example")
+@DisplayName("AdvancedFeaturesTest: The advanced features example")
 class AdvancedFeaturesTest {
 
     @TempDir

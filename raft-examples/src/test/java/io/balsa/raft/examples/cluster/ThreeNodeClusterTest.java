@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-@DisplayName("The three-node cluster example")
+@DisplayName("ThreeNodeClusterTest: The three-node cluster example")
 class ThreeNodeClusterTest {
 
     @TempDir

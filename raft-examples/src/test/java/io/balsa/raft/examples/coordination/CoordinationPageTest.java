@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("docs/guides/coordination.md")
+@DisplayName("CoordinationPageTest: docs/guides/coordination.md")
 class CoordinationPageTest {
 
     /** The soak builds and runs this program as a project of its own. */

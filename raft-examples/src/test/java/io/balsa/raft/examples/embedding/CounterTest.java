@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("The embedding example")
+@DisplayName("CounterTest: The embedding example")
 @Tag("long")
 class CounterTest {
 

@@ -6,7 +6,7 @@ import io.balsa.raft.examples.Page;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The README")
+@DisplayName("ReadmeTest: The README")
 class ReadmeTest {
 
     @Test

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("An application in a container")
+@DisplayName("UndeployTest: An application in a container")
 class UndeployTest {
 
     @Tag("long")

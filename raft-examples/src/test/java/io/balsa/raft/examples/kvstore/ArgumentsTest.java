@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-@DisplayName("The command line")
+@DisplayName("ArgumentsTest: The command line")
 @Tag("long")
 class ArgumentsTest {
 

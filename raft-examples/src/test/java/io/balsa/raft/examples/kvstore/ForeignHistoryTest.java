@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("On real files and HTTP")
+@DisplayName("ForeignHistoryTest: On real files and HTTP")
 final class ForeignHistoryTest {
 
     @AutoClose

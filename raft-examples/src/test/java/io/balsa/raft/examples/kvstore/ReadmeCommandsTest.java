@@ -19,7 +19,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The commands in the README and the docs")
+@DisplayName("ReadmeCommandsTest: The commands in the README and the docs")
 @Tag("long")
 class ReadmeCommandsTest {
 

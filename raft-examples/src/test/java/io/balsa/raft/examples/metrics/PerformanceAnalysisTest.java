@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("The performance analysis")
+@DisplayName("PerformanceAnalysisTest: The performance analysis")
 @Timeout(60)
 class PerformanceAnalysisTest {
 

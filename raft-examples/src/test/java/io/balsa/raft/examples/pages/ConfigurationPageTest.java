@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares each row of the page with the builder that takes the setting. */
-@DisplayName("docs/reference/configuration.md")
+@DisplayName("ConfigurationPageTest: docs/reference/configuration.md")
 class ConfigurationPageTest {
 
     private static final Path PAGE = Path.of("..", "docs", "reference", "configuration.md");

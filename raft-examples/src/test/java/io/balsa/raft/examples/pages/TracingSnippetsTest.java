@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.MDC;
 
-@DisplayName("The section on tracing in docs/operating/observability.md")
+@DisplayName("TracingSnippetsTest: The section on tracing in docs/operating/observability.md")
 @Timeout(60)
 class TracingSnippetsTest {
 

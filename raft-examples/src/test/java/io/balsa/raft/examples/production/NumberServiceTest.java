@@ -28,7 +28,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 @Tag("long")
-@DisplayName("The production example")
+@DisplayName("NumberServiceTest: The production example")
 class NumberServiceTest {
 
     /** The sample configuration. The tests substitute the ports and certificates. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The configuration of the production example")
+@DisplayName("ServiceConfigTest: The configuration of the production example")
 class ServiceConfigTest {
 
     @TempDir

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Holds a copy of each example, so that the build compiles it. They have fixed addresses, so no test runs them. */
-@DisplayName("The Javadoc of the main types")
+@DisplayName("JavadocExamplesTest: The Javadoc of the main types")
 class JavadocExamplesTest {
 
     @Test

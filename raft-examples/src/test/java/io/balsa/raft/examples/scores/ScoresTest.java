@@ -23,7 +23,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@DisplayName("The state machine of the guide")
+@DisplayName("ScoresTest: The state machine of the guide")
 class ScoresTest {
 
     @RegisterExtension

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("The guide to writing a state machine")
+@DisplayName("StateMachineGuideTest: The guide to writing a state machine")
 class StateMachineGuideTest {
 
     @TempDir

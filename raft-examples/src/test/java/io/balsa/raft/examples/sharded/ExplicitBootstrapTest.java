@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("On hosts with the explicit bootstrap")
+@DisplayName("ExplicitBootstrapTest: On hosts with the explicit bootstrap")
 @Tag("long")
 class ExplicitBootstrapTest {
 

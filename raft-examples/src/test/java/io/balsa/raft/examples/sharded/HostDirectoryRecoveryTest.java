@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 @Timeout(120)
-@DisplayName("A host's directory")
+@DisplayName("HostDirectoryRecoveryTest: A host's directory")
 class HostDirectoryRecoveryTest {
 
     @TempDir

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-@DisplayName("When hosts lose their disks")
+@DisplayName("LostDisksTest: When hosts lose their disks")
 class LostDisksTest {
 
     private static final int GROUPS = 3;

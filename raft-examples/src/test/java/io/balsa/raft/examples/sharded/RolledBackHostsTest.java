@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("soak")
-@DisplayName("When hosts go back in time")
+@DisplayName("RolledBackHostsTest: When hosts go back in time")
 class RolledBackHostsTest {
 
     @TempDir

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("long")
-@DisplayName("host spread")
+@DisplayName("SpreadTest: host spread")
 class SpreadTest {
 
     private static final int GROUPS = 8;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("The simple example")
+@DisplayName("SimpleTest: The simple example")
 class SimpleTest {
 
     @TempDir

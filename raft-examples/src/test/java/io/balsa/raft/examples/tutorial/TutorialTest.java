@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("The tutorial")
+@DisplayName("TutorialTest: The tutorial")
 class TutorialTest {
 
     private static final Page PAGE = Page.read("start/tutorial.md");

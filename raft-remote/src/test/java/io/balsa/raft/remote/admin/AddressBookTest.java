@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A node that does not lead")
+@DisplayName("AddressBookTest: A node that does not lead")
 class AddressBookTest {
 
     private final AddressBook book =

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("A backup")
+@DisplayName("BackupTest: A backup")
 @Timeout(30)
 class BackupTest {
 

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The admin client's requests")
+@DisplayName("ClusterHttpClientTest: The admin client's requests")
 class ClusterHttpClientTest {
 
     @Test

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The traffic of a node")
+@DisplayName("TrafficTest: The traffic of a node")
 class TrafficTest {
 
     private final Origin origin = Origin.now(NodeId.of(1));

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The directory of an open store")
+@DisplayName("DirectoryOwnershipTest: The directory of an open store")
 @Timeout(60)
 class DirectoryOwnershipTest {
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("A store's directory")
+@DisplayName("DirectoryTest: A store's directory")
 class DirectoryTest {
 
     @TempDir

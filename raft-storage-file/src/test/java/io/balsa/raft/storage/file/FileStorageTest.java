@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Covers the behaviour of {@link FileStorage} that the testkit's conformance suite does not. */
-@DisplayName("A FileStorage")
+@DisplayName("FileStorageTest: A FileStorage")
 class FileStorageTest {
 
     private static final int SMALL_SEGMENT = 4096;

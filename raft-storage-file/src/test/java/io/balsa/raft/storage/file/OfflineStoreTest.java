@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("An OfflineStore")
+@DisplayName("OfflineStoreTest: An OfflineStore")
 class OfflineStoreTest {
 
     private static final LogPosition LAST = new LogPosition(70, 4);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("An inspection of a store")
+@DisplayName("StoreInspectionTest: An inspection of a store")
 class StoreInspectionTest {
 
     private static final String FIRST_SEGMENT = FileNames.segment(0);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The command line")
+@DisplayName("CommandLineTest: The command line")
 @Tag("long")
 class CommandLineTest {
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The bootstrap and lost disks")
+@DisplayName("BootstrapTest: The bootstrap and lost disks")
 final class BootstrapTest {
 
     private static final int SEEDS = Integer.getInteger("lifecycle.seeds", 25);

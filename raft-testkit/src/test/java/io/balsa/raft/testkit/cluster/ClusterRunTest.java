@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("A simulated cluster")
+@DisplayName("ClusterRunTest: A simulated cluster")
 @Tag("long")
 class ClusterRunTest {
 

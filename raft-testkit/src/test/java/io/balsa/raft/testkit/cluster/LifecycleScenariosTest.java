@@ -24,7 +24,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("History ids and feature levels")
+@DisplayName("LifecycleScenariosTest: History ids and feature levels")
 final class LifecycleScenariosTest {
 
     private static final int SEEDS = Integer.getInteger("lifecycle.seeds", 25);

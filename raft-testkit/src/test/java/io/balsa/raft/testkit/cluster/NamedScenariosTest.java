@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Three simulated servers with active clients")
+@DisplayName("NamedScenariosTest: Three simulated servers with active clients")
 class NamedScenariosTest {
 
     private static final long SECOND = 1_000_000_000L;

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("The operator of a simulated cluster")
+@DisplayName("OperatorTest: The operator of a simulated cluster")
 @Tag("long")
 class OperatorTest {
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("The conformance suite")
+@DisplayName("StorageConformanceTest: The conformance suite")
 @Tag("long")
 class StorageConformanceTest {
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples of docs/guides/extending.md. */
-@DisplayName("The storage SPI page")
+@DisplayName("StorageExampleTest: The storage SPI page")
 class StorageExampleTest {
 
     private static final Path PAGE = Path.of("..", "docs", "guides", "extending.md");

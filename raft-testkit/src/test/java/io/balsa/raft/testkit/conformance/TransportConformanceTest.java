@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The transport conformance suite")
+@DisplayName("TransportConformanceTest: The transport conformance suite")
 class TransportConformanceTest {
 
     private record Local(Supplier<Transport> transports, Duration timeout) implements TransportUnderTest {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("Coverage")
+@DisplayName("CoverageTest: Coverage")
 class CoverageTest {
 
     private final Coverage coverage = new Coverage();

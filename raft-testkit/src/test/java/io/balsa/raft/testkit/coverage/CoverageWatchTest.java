@@ -21,7 +21,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A coverage watch counts")
+@DisplayName("CoverageWatchTest: A coverage watch counts")
 class CoverageWatchTest {
 
     private static final NodeId N1 = NodeId.of(1);

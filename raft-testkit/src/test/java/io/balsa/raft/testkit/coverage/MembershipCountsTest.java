@@ -23,7 +23,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("For memberships and transfers, a coverage watch counts")
+@DisplayName("MembershipCountsTest: For memberships and transfers, a coverage watch counts")
 class MembershipCountsTest {
 
     private static final long[] NO_SERVERS = {};

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The coverage of sessions")
+@DisplayName("SessionCountsTest: The coverage of sessions")
 class SessionCountsTest {
 
     private final Coverage coverage = new Coverage();

@@ -21,7 +21,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("For snapshots, a coverage watch counts")
+@DisplayName("SnapshotCountsTest: For snapshots, a coverage watch counts")
 class SnapshotCountsTest {
 
     private static final NodeId N1 = NodeId.of(1);

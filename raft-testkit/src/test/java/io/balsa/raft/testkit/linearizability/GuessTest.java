@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("An order hint")
+@DisplayName("GuessTest: An order hint")
 class GuessTest {
 
     private static final int WRITES = 16;

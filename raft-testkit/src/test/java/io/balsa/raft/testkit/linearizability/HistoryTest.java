@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A history")
+@DisplayName("HistoryTest: A history")
 class HistoryTest {
 
     private final History<String, String> history = new History<>();

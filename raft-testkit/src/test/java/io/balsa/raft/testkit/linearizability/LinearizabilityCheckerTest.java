@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The linearizability checker")
+@DisplayName("LinearizabilityCheckerTest: The linearizability checker")
 class LinearizabilityCheckerTest {
 
     private static final long LIMIT = 10_000;

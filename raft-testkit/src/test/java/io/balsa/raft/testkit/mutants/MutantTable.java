@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * Refreshes the recorded seeds in {@code killers.csv} and the table in {@code raft-testkit/src/test/mutants/README.md}.
  * It runs only in the Maven profile {@code mutants}.
  */
-@DisplayName("The mutants")
+@DisplayName("MutantTable: The mutants")
 class MutantTable {
 
     private static final String ONLY = System.getProperty("mutants.only", "");

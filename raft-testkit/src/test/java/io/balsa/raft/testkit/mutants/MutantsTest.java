@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the mutants against their recorded seeds; {@link MutantTable} refreshes the seeds. */
-@DisplayName("The simulation")
+@DisplayName("MutantsTest: The simulation")
 class MutantsTest {
 
     @Tag("soak")

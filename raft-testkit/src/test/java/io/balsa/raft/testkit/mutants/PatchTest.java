@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("A mutant's patch")
+@DisplayName("PatchTest: A mutant's patch")
 class PatchTest {
 
     private static final Patch PATCH = Patch.of("""

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Entries that a follower has acknowledged (invariant D9)")
+@DisplayName("AcknowledgedTailTest: Entries that a follower has acknowledged (invariant D9)")
 class AcknowledgedTailTest {
 
     private final ScriptedCluster cluster = ScriptedCluster.ofVoters(3);

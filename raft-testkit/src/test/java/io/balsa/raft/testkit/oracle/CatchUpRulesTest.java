@@ -24,7 +24,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Server 1 leads term 2 with nine entries of term 1. Server 2 is a learner, and the tenth entry promotes it. */
-@DisplayName("When a leader promotes a learner, the oracle")
+@DisplayName("CatchUpRulesTest: When a leader promotes a learner, the oracle")
 class CatchUpRulesTest {
 
     private static final Membership WITH_LEARNER = members(new long[] {1}, new long[0], new long[] {2});

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle's durability checks")
+@DisplayName("DurabilityOracleTest: The oracle's durability checks")
 class DurabilityOracleTest {
 
     private final ScriptedCluster cluster = ScriptedCluster.ofVoters(3);

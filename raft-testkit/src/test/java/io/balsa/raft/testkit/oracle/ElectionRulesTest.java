@@ -29,7 +29,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle's election and lease checks on a real core")
+@DisplayName("ElectionRulesTest: The oracle's election and lease checks on a real core")
 class ElectionRulesTest {
 
     private static final RaftConfig WITHOUT_LEASES = RaftConfig.defaults();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle's membership checks")
+@DisplayName("MembershipOracleTest: The oracle's membership checks")
 class MembershipOracleTest {
 
     private static final Membership FOUR = voters(1, 2, 3, 4);

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("By invariant D8, a follower in term 2 whose log ends at index 5 in term 1 may")
+@DisplayName("MessageEffectsTest: By invariant D8, a follower in term 2 whose log ends at index 5 in term 1 may")
 class MessageEffectsTest {
 
     private static final LogPosition LAST = new LogPosition(5, 1);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Measures and prints the cost of an oracle call in a five-server cluster that commits commands without any faults. */
-@DisplayName("The oracle")
+@DisplayName("OracleSpeedTest: The oracle")
 @Tag("soak")
 class OracleSpeedTest {
 

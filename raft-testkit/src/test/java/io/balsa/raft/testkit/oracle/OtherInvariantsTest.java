@@ -29,7 +29,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle's checks of reads, learners, limits and incarnations")
+@DisplayName("OtherInvariantsTest: The oracle's checks of reads, learners, limits and incarnations")
 class OtherInvariantsTest {
 
     @Nested

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("The progress that a leader records for a follower (invariant S11)")
+@DisplayName("ProgressRulesTest: The progress that a leader records for a follower (invariant S11)")
 class ProgressRulesTest {
 
     private static final long STORE = 7;

@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle's safety checks")
+@DisplayName("SafetyOracleTest: The oracle's safety checks")
 class SafetyOracleTest {
 
     private static final byte[] RESULT = {1, 2, 3};

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle's session checks (R4)")
+@DisplayName("SessionRulesTest: The oracle's session checks (R4)")
 class SessionRulesTest {
 
     private static final long TERM = 3;

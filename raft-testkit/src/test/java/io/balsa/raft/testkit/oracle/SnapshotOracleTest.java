@@ -28,7 +28,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle's snapshot checks")
+@DisplayName("SnapshotOracleTest: The oracle's snapshot checks")
 class SnapshotOracleTest {
 
     private static final byte[] RESULT = {1};

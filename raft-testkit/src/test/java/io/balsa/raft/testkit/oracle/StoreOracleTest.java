@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle's checks of servers that restart with a wiped disk and a new store id")
+@DisplayName("StoreOracleTest: The oracle's checks of servers that restart with a wiped disk and a new store id")
 class StoreOracleTest {
 
     private static final long STORE_ID = 33;

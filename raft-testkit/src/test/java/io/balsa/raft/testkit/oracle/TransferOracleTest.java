@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle's transfer and lease checks")
+@DisplayName("TransferOracleTest: The oracle's transfer and lease checks")
 class TransferOracleTest {
 
     private static final LogPosition END = new LogPosition(2, 1);

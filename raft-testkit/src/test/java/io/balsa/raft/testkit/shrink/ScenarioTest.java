@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A scenario")
+@DisplayName("ScenarioTest: A scenario")
 @Tag("long")
 class ScenarioTest {
 

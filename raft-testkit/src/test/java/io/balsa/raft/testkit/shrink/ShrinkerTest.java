@@ -17,7 +17,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Shrinking")
+@DisplayName("ShrinkerTest: Shrinking")
 class ShrinkerTest {
 
     private static final long SEED = 3;

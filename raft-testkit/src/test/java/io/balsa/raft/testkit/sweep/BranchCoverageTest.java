@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("soak")
-@DisplayName("The branches of the consensus core")
+@DisplayName("BranchCoverageTest: The branches of the consensus core")
 class BranchCoverageTest {
 
     private static final String CORE = "io/balsa/raft/core";

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The seeds with oversized commands")
+@DisplayName("OversizedSeedsTest: The seeds with oversized commands")
 class OversizedSeedsTest {
 
     @Test

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Order(1)
-@DisplayName("Past failures stay fixed:")
+@DisplayName("RegressionsTest: Past failures stay fixed:")
 @Tag("long")
 class RegressionsTest {
 

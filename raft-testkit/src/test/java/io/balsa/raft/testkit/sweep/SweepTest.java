@@ -14,7 +14,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A sweep")
+@DisplayName("SweepTest: A sweep")
 class SweepTest {
 
     /** Enough to keep two cores busy for a few minutes. */

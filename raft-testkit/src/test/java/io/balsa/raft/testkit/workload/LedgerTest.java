@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The ledger of client results")
+@DisplayName("LedgerTest: The ledger of client results")
 class LedgerTest {
 
     private final Ledger ledger = new Ledger(ByteFormat::of);

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The history of register clients")
+@DisplayName("RegisterHistoryTest: The history of register clients")
 class RegisterHistoryTest {
 
     private static final int MANY = 60;

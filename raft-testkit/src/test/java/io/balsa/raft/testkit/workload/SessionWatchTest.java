@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("The session checks of clients (R4)")
+@DisplayName("SessionWatchTest: The session checks of clients (R4)")
 class SessionWatchTest {
 
     private static final SessionAnswer.Executed FIRST = executed(7, /* repeated= */ false, "done");

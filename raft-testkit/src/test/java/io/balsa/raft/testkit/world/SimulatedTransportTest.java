@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("The simulated transport")
+@DisplayName("SimulatedTransportTest: The simulated transport")
 class SimulatedTransportTest {
 
     private static final class Simulated implements TransportUnderTest, SimulatedNetwork.Watcher {

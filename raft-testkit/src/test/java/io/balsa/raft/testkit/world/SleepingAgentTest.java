@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("An agent that sleeps inside its cycle")
+@DisplayName("SleepingAgentTest: An agent that sleeps inside its cycle")
 final class SleepingAgentTest implements WorldScheduler.Timing {
 
     private final World world = new World(new Draws(1), Optional.empty());

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("In the application's JVM, a transport")
+@DisplayName("ApplicationJvmTest: In the application's JVM, a transport")
 @Timeout(60)
 class ApplicationJvmTest {
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes start with certificates of an old CA, and their files are replaced while they run. */
 @Tag("long")
-@DisplayName("New certificates")
+@DisplayName("CertificateRenewalTest: New certificates")
 @Timeout(60)
 class CertificateRenewalTest {
 

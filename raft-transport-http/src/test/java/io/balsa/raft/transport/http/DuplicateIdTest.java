@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("Of two processes with one id")
+@DisplayName("DuplicateIdTest: Of two processes with one id")
 @Timeout(60)
 @Tag("long")
 class DuplicateIdTest {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs real nodes over HTTP, with an election timeout longer than the test waits. */
-@DisplayName("A cluster does not wait for an election timeout")
+@DisplayName("FailOverTest: A cluster does not wait for an election timeout")
 @Timeout(120)
 class FailOverTest {
 

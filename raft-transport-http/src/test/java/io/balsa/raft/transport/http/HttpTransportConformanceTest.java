@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("The HTTP transport conforms")
+@DisplayName("HttpTransportConformanceTest: The HTTP transport conforms")
 class HttpTransportConformanceTest {
 
     private record Http(String scheme, UnaryOperator<HttpTransport.Builder> settings) implements TransportUnderTest {

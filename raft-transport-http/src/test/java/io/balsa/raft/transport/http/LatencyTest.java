@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Nagle's algorithm combined with delayed acknowledgements would add 40 ms to every round trip. The 90th percentile
  * must stay far below that; the slowest round trips may take longer on a busy machine.
  */
-@DisplayName("A round trip")
+@DisplayName("LatencyTest: A round trip")
 @Timeout(120)
 @Tag("long")
 class LatencyTest {

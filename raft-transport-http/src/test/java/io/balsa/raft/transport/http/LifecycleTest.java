@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A transport")
+@DisplayName("LifecycleTest: A transport")
 @Timeout(60)
 class LifecycleTest {
 

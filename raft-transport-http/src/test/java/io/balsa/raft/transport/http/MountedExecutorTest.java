@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Node 1 is mounted in an application's server, which also serves a page. Its peers have their own servers. */
-@DisplayName("On the application's executor, a mounted transport")
+@DisplayName("MountedExecutorTest: On the application's executor, a mounted transport")
 @Timeout(60)
 class MountedExecutorTest {
 

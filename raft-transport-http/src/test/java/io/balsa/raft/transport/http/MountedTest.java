@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Node 1 is mounted in an application's server, which also serves a page. Node 2 has its own server. */
-@DisplayName("A transport that is mounted in another server")
+@DisplayName("MountedTest: A transport that is mounted in another server")
 @Timeout(60)
 class MountedTest {
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@DisplayName("A sole voter that has moved without a change of the membership")
+@DisplayName("MovedSoleVoterTest: A sole voter that has moved without a change of the membership")
 @Tag("long")
 @Timeout(90)
 class MovedSoleVoterTest {

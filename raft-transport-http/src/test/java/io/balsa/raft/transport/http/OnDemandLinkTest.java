@@ -11,7 +11,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A member that is connected on demand")
+@DisplayName("OnDemandLinkTest: A member that is connected on demand")
 class OnDemandLinkTest {
 
     @AutoClose

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("The address of a peer")
+@DisplayName("PeerAddressTest: The address of a peer")
 @Timeout(60)
 class PeerAddressTest {
 

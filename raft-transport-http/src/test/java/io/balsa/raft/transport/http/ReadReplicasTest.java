@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real sockets. Node 1 is the only initial voter. */
-@DisplayName("Among learners")
+@DisplayName("ReadReplicasTest: Among learners")
 @Tag("long")
 class ReadReplicasTest {
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("The time that a peer may need to reconnect")
+@DisplayName("ReconnectTimeTest: The time that a peer may need to reconnect")
 class ReconnectTimeTest {
 
     private static final String TTL = "sun.net.inetaddr.ttl";

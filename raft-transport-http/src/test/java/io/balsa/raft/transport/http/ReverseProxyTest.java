@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the proxy configurations of the documentation. Needs nginx and haproxy on the PATH. */
-@DisplayName("Behind a reverse proxy, a transport")
+@DisplayName("ReverseProxyTest: Behind a reverse proxy, a transport")
 @Tag("soak")
 @Timeout(120)
 class ReverseProxyTest {

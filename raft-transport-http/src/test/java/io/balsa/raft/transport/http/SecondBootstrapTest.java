@@ -31,7 +31,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs three initial members and a spare over HTTP. Five election timeouts are far shorter than the spare's reconnection. */
-@DisplayName("Initial members that all return empty do not bootstrap again")
+@DisplayName("SecondBootstrapTest: Initial members that all return empty do not bootstrap again")
 @Timeout(120)
 class SecondBootstrapTest {
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("compatibility")
-@DisplayName("Given a typed service of a release, this build")
+@DisplayName("CodecIT: Given a typed service of a release, this build")
 class CodecIT {
 
     static List<Build> inCi() throws IOException {

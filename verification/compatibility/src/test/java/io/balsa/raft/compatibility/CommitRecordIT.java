@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The releases before the fifth leave the commit record in the directory, where it becomes stale. The others read and write it. */
 @Tag("compatibility")
-@DisplayName("A server that is upgraded, rolled back, forced there and upgraded again")
+@DisplayName("CommitRecordIT: A server that is upgraded, rolled back, forced there and upgraded again")
 class CommitRecordIT {
 
     private static final String COUNTER = "kept";

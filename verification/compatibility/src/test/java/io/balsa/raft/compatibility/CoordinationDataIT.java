@@ -29,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A client of each version keeps its lease, its watch and its place at a lock while a single server changes its version. */
 @Tag("compatibility")
-@DisplayName("Given the coordination service of a release, this build")
+@DisplayName("CoordinationDataIT: Given the coordination service of a release, this build")
 class CoordinationDataIT {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("compatibility")
-@DisplayName("Given a program that worked in the fourth release, this build")
+@DisplayName("EmbeddedProgramsIT: Given a program that worked in the fourth release, this build")
 class EmbeddedProgramsIT {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("compatibility")
-@DisplayName("Given a storage that encrypts snapshots, this build")
+@DisplayName("EncryptedStoreIT: Given a storage that encrypts snapshots, this build")
 class EncryptedStoreIT {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Servers 1 and 2 run this build, and server 3 a release. No two serving nodes may differ, and an upgrade brings a stopped node back. */
 @Tag("compatibility")
-@DisplayName("Beside a release")
+@DisplayName("FailedCommandsIT: Beside a release")
 class FailedCommandsIT {
 
     private static final String BAD_JSON = "SELECT json('{')";

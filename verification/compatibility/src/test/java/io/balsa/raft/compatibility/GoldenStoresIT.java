@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** With {@code -Dstores.record}, the latest release first writes its golden stores, unless it has some. */
 @Tag("compatibility")
-@DisplayName("The latest release")
+@DisplayName("GoldenStoresIT: The latest release")
 class GoldenStoresIT {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Needs no build of a release. Equal sections in the new snapshots mean equal sessions, hashes, seals, group states and terms. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@DisplayName("Given the golden stores of a release, this build")
+@DisplayName("GoldenStoresTest: Given the golden stores of a release, this build")
 class GoldenStoresTest {
 
     /** The commands that {@link SampleStores#resume} adds to a counter. */

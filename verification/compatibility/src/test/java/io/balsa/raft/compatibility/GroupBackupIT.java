@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The host has a group of each kind of database, with log time. */
 @Tag("compatibility")
-@DisplayName("Given a backup of all groups by one version, the other version")
+@DisplayName("GroupBackupIT: Given a backup of all groups by one version, the other version")
 class GroupBackupIT {
 
     private static final String COUNTER = "backed-up";

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Three nodes with a fixed initial membership. While only nodes 1 and 2 run, every election and commit needs both versions. */
 @Tag("compatibility")
-@DisplayName("Nodes of a release and of this build")
+@DisplayName("MixedElectionIT: Nodes of a release and of this build")
 class MixedElectionIT {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Node 1 runs one version, and nodes 2 and 3 run the other. A client checks throughout that no command is lost or repeated. */
 @Tag("compatibility")
-@DisplayName("Self-managed nodes of a release and of this build")
+@DisplayName("MixedSelfManagedIT: Self-managed nodes of a release and of this build")
 class MixedSelfManagedIT {
 
     private static final int SPARE = 4;

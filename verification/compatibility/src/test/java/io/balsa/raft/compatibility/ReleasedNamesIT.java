@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares this build with the recorded lists. With {@code -Dnames.record}, it first adds the latest release's names to them. */
 @Tag("compatibility")
-@DisplayName("This build keeps the released names")
+@DisplayName("ReleasedNamesIT: This build keeps the released names")
 class ReleasedNamesIT {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

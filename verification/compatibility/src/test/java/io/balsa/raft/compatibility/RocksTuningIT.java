@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("compatibility")
-@DisplayName("Given RocksDB options that worked in the second release, this build")
+@DisplayName("RocksTuningIT: Given RocksDB options that worked in the second release, this build")
 class RocksTuningIT {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -34,7 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
  * release on, the application uses log time.
  */
 @Tag("compatibility")
-@DisplayName("Given a cluster of a release, this build")
+@DisplayName("RollingUpgradeIT: Given a cluster of a release, this build")
 class RollingUpgradeIT {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

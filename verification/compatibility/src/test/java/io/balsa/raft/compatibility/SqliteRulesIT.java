@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each release has other rules for SQL. Programs must keep working, and nodes of different releases must get the same results. */
 @Tag("compatibility")
-@DisplayName("Under the rules for SQL")
+@DisplayName("SqliteRulesIT: Under the rules for SQL")
 class SqliteRulesIT {
 
     private static final String STATE = "SELECT (SELECT group_concat(hex(name), ' ' ORDER BY name) FROM users)"

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Uses a single server, because repair from peers would hide a file that can no longer be read. */
 @Tag("compatibility")
-@DisplayName("Given the files of a release, this build")
+@DisplayName("StoredDataIT: Given the files of a release, this build")
 class StoredDataIT {
 
     private static final int FORMAT_OFFSET = 8;

@@ -25,7 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Upgrades the library and the application together, from the second release, which is the last without log time. */
 @Tag("soak")
-@DisplayName("Given a cluster without log time, this build")
+@DisplayName("TimeUpgradeIT: Given a cluster without log time, this build")
 class TimeUpgradeIT {
 
     private static final int TIME_LEVEL = 3;

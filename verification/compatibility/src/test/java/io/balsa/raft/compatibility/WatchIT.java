@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A client polls an endpoint that it cannot understand, so the right answers alone would not show that the route works. */
 @Tag("compatibility")
-@DisplayName("Given a client and an endpoint of different versions, a watch")
+@DisplayName("WatchIT: Given a client and an endpoint of different versions, a watch")
 class WatchIT {
 
     private static final String COUNTER = "watched";

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Searches with Jazzer. {@code fuzz.seed}, {@code fuzz.duration} and {@code fuzz.families} select the runs. */
-@DisplayName("Jazzer")
+@DisplayName("FuzzSearchTest: Jazzer")
 class FuzzSearchTest {
 
     private static final long SEED = Long.getLong("fuzz.seed", 1);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the seeds and the stored findings, without Jazzer. */
 @Timeout(value = 2 * Search.TIMEOUT_SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@DisplayName("A parser")
+@DisplayName("ReplayTest: A parser")
 class ReplayTest {
 
     private static final List<Target<?>> TARGETS = Stream.of(Family.values())

@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 @Tag("soak")
-@DisplayName("A peer")
+@DisplayName("PeersTest: A peer")
 final class PeersTest {
 
     private static final int SYNC_MICROS = 30_000;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The divergence check")
+@DisplayName("DivergenceCheckTest: The divergence check")
 class DivergenceCheckTest extends DivergenceFixture {
 
     @Nested

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The divergence check locates the first differing index")
+@DisplayName("FirstDifferenceTest: The divergence check locates the first differing index")
 class FirstDifferenceTest extends DivergenceFixture {
 
     // span(first, last, divergesFrom) is a server's window of hashes, which are wrong from divergesFrom on.

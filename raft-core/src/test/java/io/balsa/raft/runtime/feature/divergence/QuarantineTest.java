@@ -32,7 +32,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A server in quarantine")
+@DisplayName("QuarantineTest: A server in quarantine")
 class QuarantineTest {
 
     private static final Divergence DIVERGENCE = new Divergence(NodeId.of(1), 3, 3, 8);

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The duplicate filter for forwarded proposals")
+@DisplayName("SeenForwardsTest: The duplicate filter for forwarded proposals")
 class SeenForwardsTest {
 
     private static final NodeId TWO = NodeId.of(2);

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("The encodings of feature levels and history ids")
+@DisplayName("GroupFormatTest: The encodings of feature levels and history ids")
 final class GroupFormatTest {
 
     private static final NodeIdentity SELF = new NodeIdentity("test", NodeId.of(1), 10);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 @Timeout(120)
-@DisplayName("An operator of a real cluster")
+@DisplayName("AdminCommandsTest: An operator of a real cluster")
 class AdminCommandsTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 
-@DisplayName("The client commands")
+@DisplayName("ClientCommandsTest: The client commands")
 @Tag("long")
 class ClientCommandsTest extends FakeServerFixture {
 

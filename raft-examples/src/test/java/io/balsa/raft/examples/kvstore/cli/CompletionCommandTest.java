@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("The completion script")
+@DisplayName("CompletionCommandTest: The completion script")
 class CompletionCommandTest {
 
     @TempDir

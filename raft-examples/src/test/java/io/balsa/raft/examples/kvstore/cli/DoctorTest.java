@@ -48,7 +48,7 @@ import tools.jackson.databind.JsonNode;
 /**
  * Each test breaks a real cluster in one way and runs {@code kvstore doctor}. {@code KvFullDiskIT} covers a full disk.
  */
-@DisplayName("kvstore doctor")
+@DisplayName("DoctorTest: kvstore doctor")
 @Timeout(180)
 @Tag("long")
 class DoctorTest {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-@DisplayName("kvstore events")
+@DisplayName("EventsCommandTest: kvstore events")
 class EventsCommandTest {
 
     private final StringWriter out = new StringWriter();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-@DisplayName("Free ports")
+@DisplayName("FreePortsTest: Free ports")
 class FreePortsTest {
 
     /**

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The admin API")
+@DisplayName("AdminApiTest: The admin API")
 @Tag("long")
 class AdminApiTest extends FakeServerFixture {
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A server's queue limits")
+@DisplayName("FootprintTest: A server's queue limits")
 class FootprintTest {
 
     private static final long MIB = 1 << 20;

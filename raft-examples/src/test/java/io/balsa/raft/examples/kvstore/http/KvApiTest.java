@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The HTTP API")
+@DisplayName("KvApiTest: The HTTP API")
 @Tag("long")
 class KvApiTest extends FakeServerFixture {
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-@DisplayName("The commands over HTTP")
+@DisplayName("KvCommandsApiTest: The commands over HTTP")
 class KvCommandsApiTest extends FakeServerFixture {
 
     private static final long LATER = 1L << 50;

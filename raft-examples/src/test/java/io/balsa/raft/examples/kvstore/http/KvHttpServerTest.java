@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The HTTP server")
+@DisplayName("KvHttpServerTest: The HTTP server")
 class KvHttpServerTest extends FakeServerFixture {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -9,7 +9,7 @@ import io.balsa.raft.transport.LocalNetwork;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("kvstore's metrics")
+@DisplayName("KvMetricsTest: kvstore's metrics")
 class KvMetricsTest {
 
     @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The checks on HTTP requests")
+@DisplayName("RequestChecksTest: The checks on HTTP requests")
 class RequestChecksTest extends FakeServerFixture {
 
     RequestChecksTest() {

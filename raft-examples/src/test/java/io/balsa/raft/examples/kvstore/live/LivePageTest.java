@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@DisplayName("The live page")
+@DisplayName("LivePageTest: The live page")
 @Timeout(60)
 @SuppressWarnings("deprecation") // the test uses the released names, to cover them too
 @Tag("long")

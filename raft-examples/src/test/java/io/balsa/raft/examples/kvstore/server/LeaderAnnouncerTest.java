@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A node replicates its client address")
+@DisplayName("LeaderAnnouncerTest: A node replicates its client address")
 class LeaderAnnouncerTest {
 
     private final KvStateMachine machine = new KvStateMachine();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-@DisplayName("A kvstore server")
+@DisplayName("ServerOptionsTest: A kvstore server")
 @Timeout(60)
 class ServerOptionsTest {
 

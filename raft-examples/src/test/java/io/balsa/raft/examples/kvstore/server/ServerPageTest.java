@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-@DisplayName("A server's live page")
+@DisplayName("ServerPageTest: A server's live page")
 @Timeout(120)
 class ServerPageTest {
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A CapturableMap")
+@DisplayName("CapturableMapTest: A CapturableMap")
 class CapturableMapTest {
 
     private final CapturableMap<Integer> map = new CapturableMap<>();

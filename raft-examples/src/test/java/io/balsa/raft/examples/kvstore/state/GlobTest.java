@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("A glob pattern")
+@DisplayName("GlobTest: A glob pattern")
 class GlobTest {
 
     @ParameterizedTest(name = "{0} {1} {2}")

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("Increment, batch and flush")
+@DisplayName("KvBatchTest: Increment, batch and flush")
 class KvBatchTest {
 
     private final Replica replica = new Replica();

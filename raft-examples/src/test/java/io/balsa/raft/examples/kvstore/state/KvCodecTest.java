@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("The codec")
+@DisplayName("KvCodecTest: The codec")
 class KvCodecTest {
 
     private static final HexFormat HEX = HexFormat.ofDelimiter(" ");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A key with a time to live")
+@DisplayName("KvExpiryTest: A key with a time to live")
 class KvExpiryTest {
 
     private static final Bytes VALUE = Bytes.utf8("1");

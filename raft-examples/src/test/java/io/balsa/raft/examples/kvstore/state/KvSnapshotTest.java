@@ -19,7 +19,7 @@ import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A snapshot of the key-value store")
+@DisplayName("KvSnapshotTest: A snapshot of the key-value store")
 class KvSnapshotTest {
 
     private final KvStateMachine machine = new KvStateMachine();

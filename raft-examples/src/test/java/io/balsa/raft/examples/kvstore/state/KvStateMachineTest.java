@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The key-value state machine")
+@DisplayName("KvStateMachineTest: The key-value state machine")
 class KvStateMachineTest {
 
     private static final Optional<Bytes> ABSENT = Optional.empty();

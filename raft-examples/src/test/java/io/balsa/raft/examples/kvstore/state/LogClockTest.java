@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The leader's clock")
+@DisplayName("LogClockTest: The leader's clock")
 class LogClockTest {
 
     private long log;

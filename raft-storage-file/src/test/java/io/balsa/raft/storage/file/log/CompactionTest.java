@@ -28,7 +28,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("A compacted log")
+@DisplayName("CompactionTest: A compacted log")
 class CompactionTest {
 
     @TempDir

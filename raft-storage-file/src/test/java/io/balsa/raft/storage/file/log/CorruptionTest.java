@@ -30,7 +30,7 @@ import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A corrupt store without repair from peers")
+@DisplayName("CorruptionTest: A corrupt store without repair from peers")
 class CorruptionTest {
 
     private static final String FIRST_SEGMENT = FileNames.segment(0);

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A power cut or other failure at any disk operation")
+@DisplayName("CrashEnumerationTest: A power cut or other failure at any disk operation")
 class CrashEnumerationTest {
 
     private static final int SAMPLES_PER_CRASH = 4;

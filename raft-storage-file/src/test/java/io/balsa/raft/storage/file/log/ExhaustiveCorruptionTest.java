@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * report the corruption. With repair enabled, it must hold a prefix of its log and record that entries were lost.
  */
 @Tag("soak")
-@DisplayName("A store never returns a wrong entry or silently loses one")
+@DisplayName("ExhaustiveCorruptionTest: A store never returns a wrong entry or silently loses one")
 class ExhaustiveCorruptionTest {
 
     /** The index that {@code promised()} reports if the store cannot tell where its log ended before the loss. */

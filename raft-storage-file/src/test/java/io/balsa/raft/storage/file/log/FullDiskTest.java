@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A FileStorage on a full disk")
+@DisplayName("FullDiskTest: A FileStorage on a full disk")
 class FullDiskTest {
 
     private static final int SEGMENT_BYTES = 16 * 1024;

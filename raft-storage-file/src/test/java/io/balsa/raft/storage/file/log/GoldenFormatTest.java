@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Compares a small store with golden files. A failure means that existing stores may be unreadable: add a format
  * version instead of changing the files. {@code -Dgolden.rewrite=true} writes them.
  */
-@DisplayName("The storage format")
+@DisplayName("GoldenFormatTest: The storage format")
 class GoldenFormatTest {
 
     private static final int CHECKSUM = 0xabb4b0c4;

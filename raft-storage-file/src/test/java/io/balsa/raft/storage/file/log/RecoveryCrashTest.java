@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("A second power cut at any operation of a recovery")
+@DisplayName("RecoveryCrashTest: A second power cut at any operation of a recovery")
 class RecoveryCrashTest {
 
     private static int crashes;

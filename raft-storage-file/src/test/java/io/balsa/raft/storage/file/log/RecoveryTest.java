@@ -33,7 +33,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The recovery report")
+@DisplayName("RecoveryTest: The recovery report")
 class RecoveryTest {
 
     private static final String FIRST_SEGMENT = FileNames.segment(0);

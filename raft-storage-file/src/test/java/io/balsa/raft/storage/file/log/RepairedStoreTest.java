@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("A store that has lost entries to corruption")
+@DisplayName("RepairedStoreTest: A store that has lost entries to corruption")
 class RepairedStoreTest {
 
     /** The index that {@code promised()} reports if the store cannot tell where its log ended before the loss. */

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("A log that reuses its compacted segments")
+@DisplayName("ReusedSegmentsTest: A log that reuses its compacted segments")
 class ReusedSegmentsTest {
 
     private static final int SEGMENT_BYTES = 16 * 1024;

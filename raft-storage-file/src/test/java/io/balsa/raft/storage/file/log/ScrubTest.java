@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The scrubber")
+@DisplayName("ScrubTest: The scrubber")
 class ScrubTest {
 
     private static final int STEPS = 100; // enough for several rounds

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("A running node whose store becomes corrupt")
+@DisplayName("ScrubbedNodeTest: A running node whose store becomes corrupt")
 class ScrubbedNodeTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("A store with corrupt snapshots")
+@DisplayName("SnapshotCorruptionTest: A store with corrupt snapshots")
 class SnapshotCorruptionTest {
 
     private static final LogPosition OLDER = new LogPosition(2, 1);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("Snapshot files")
+@DisplayName("SnapshotFilesTest: Snapshot files")
 class SnapshotFilesTest {
 
     private static FileStorage opened(FaultyDisk disk) {

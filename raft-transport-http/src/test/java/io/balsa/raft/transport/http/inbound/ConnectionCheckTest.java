@@ -20,7 +20,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Simulates a transport that is mounted in an HTTPS server that requests no client certificates. */
-@DisplayName("A transport without TLS of its own")
+@DisplayName("ConnectionCheckTest: A transport without TLS of its own")
 class ConnectionCheckTest {
 
     private static final NodeIdentity SENDER = new NodeIdentity("test", NodeId.of(2), 2);

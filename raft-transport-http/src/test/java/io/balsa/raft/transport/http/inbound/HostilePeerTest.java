@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A misbehaving client")
+@DisplayName("HostilePeerTest: A misbehaving client")
 @Timeout(60)
 @Tag("long")
 class HostilePeerTest {

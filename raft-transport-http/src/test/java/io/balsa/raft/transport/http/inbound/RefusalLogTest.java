@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The refusal log")
+@DisplayName("RefusalLogTest: The refusal log")
 class RefusalLogTest {
 
     @AutoClose

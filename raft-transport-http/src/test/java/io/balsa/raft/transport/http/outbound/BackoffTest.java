@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The delay before a dial")
+@DisplayName("BackoffTest: The delay before a dial")
 class BackoffTest {
 
     @Test

@@ -16,7 +16,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A dialer")
+@DisplayName("DialerTest: A dialer")
 class DialerTest {
 
     private static final HttpTransportOptions OPTIONS = new HttpTransportOptions(

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The body of a stream")
+@DisplayName("FramePublisherTest: The body of a stream")
 class FramePublisherTest {
 
     private final FrameQueue queue = new FrameQueue(Map.of(Lane.URGENT, 1 << 20, Lane.ENTRIES, 4 << 20));

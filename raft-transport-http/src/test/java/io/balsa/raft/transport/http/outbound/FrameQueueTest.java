@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A frame queue")
+@DisplayName("FrameQueueTest: A frame queue")
 class FrameQueueTest {
 
     private static final int THREADS = 4;

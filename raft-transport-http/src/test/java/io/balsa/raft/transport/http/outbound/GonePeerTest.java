@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the evidence that a peer's process is dead, which lets the other nodes elect a leader at once. */
-@DisplayName("A peer's process is reported as dead (onGone)")
+@DisplayName("GonePeerTest: A peer's process is reported as dead (onGone)")
 @Timeout(60)
 class GonePeerTest {
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@DisplayName("A link")
+@DisplayName("LinkTest: A link")
 @Timeout(60)
 @Tag("long")
 class LinkTest {

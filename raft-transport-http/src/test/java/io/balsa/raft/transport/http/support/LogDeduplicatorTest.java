@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A log deduplicator")
+@DisplayName("LogDeduplicatorTest: A log deduplicator")
 class LogDeduplicatorTest {
 
     @Test

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The warm-up of AES-GCM")
+@DisplayName("CipherWarmUpTest: The warm-up of AES-GCM")
 class CipherWarmUpTest {
 
     @Test

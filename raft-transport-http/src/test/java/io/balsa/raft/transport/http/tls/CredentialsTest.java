@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("Certificate files")
+@DisplayName("CredentialsTest: Certificate files")
 class CredentialsTest {
 
     @TempDir

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A secret file")
+@DisplayName("SecretFileTest: A secret file")
 class SecretFileTest {
 
     private static final String SECRET = "5f1d6f0c4b0f4dd5a3a8c2a9a6a1d1f0";

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("A node with a shared secret")
+@DisplayName("SharedSecretTest: A node with a shared secret")
 @Timeout(60)
 class SharedSecretTest {
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Node 1 has valid credentials, and each test gives node 2 different ones. The tests assert the log lines that
  * operators see on both nodes.
  */
-@DisplayName("With TLS, a server")
+@DisplayName("TlsTest: With TLS, a server")
 @Timeout(60)
 class TlsTest {
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A frame on the wire")
+@DisplayName("FrameReaderTest: A frame on the wire")
 class FrameReaderTest {
 
     private static final int MAX_FRAME_BYTES = 300_000;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * -Dfuzz.messages=5000000} for a longer run and {@code -Dfuzz.seed=…} for other inputs.
  */
 @Tag("long")
-@DisplayName("Mutated bytes")
+@DisplayName("WireFuzzTest: Mutated bytes")
 class WireFuzzTest {
 
     private static final int MESSAGES = Integer.getInteger("fuzz.messages", 200_000);

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The wire protocol")
+@DisplayName("WireValuesTest: The wire protocol")
 class WireValuesTest {
 
     @ParameterizedTest

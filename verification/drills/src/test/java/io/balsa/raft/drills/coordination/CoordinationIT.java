@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dcoordination.seed=N} fixes the order of the scenarios, but not the timing. A failed run keeps its logs and data.
  */
 @Tag("soak")
-@DisplayName("A lock and a registry on real processes")
+@DisplayName("CoordinationIT: A lock and a registry on real processes")
 class CoordinationIT {
 
     private static final long SEED = Numbers.parseLong(System.getProperty("coordination.seed", "1"));

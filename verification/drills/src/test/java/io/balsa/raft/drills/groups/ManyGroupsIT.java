@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dgroups.seed=N} fixes the faults and the active groups, but not the timing. A failed run keeps its logs, data and history.
  */
 @Tag("soak")
-@DisplayName("A hundred groups on three host processes")
+@DisplayName("ManyGroupsIT: A hundred groups on three host processes")
 class ManyGroupsIT {
 
     static final Duration PATIENCE = Durations.parse(System.getProperty("groups.patience", "1m"));

@@ -40,7 +40,7 @@ import tools.jackson.databind.JsonNode;
 @Tag("compatibility")
 @ParameterizedClass
 @MethodSource("releasedJars")
-@DisplayName("Given a released version, this build")
+@DisplayName("CompatibilityIT: Given a released version, this build")
 class CompatibilityIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 @Tag("long")
-@DisplayName("kvstore.jar's operator commands")
+@DisplayName("KvAdminIT: kvstore.jar's operator commands")
 class KvAdminIT extends ProcessClusterFixture {
 
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-@DisplayName("kvstore.jar refuses bad input with one sentence and changes nothing on disk")
+@DisplayName("KvBadInputIT: kvstore.jar refuses bad input with one sentence and changes nothing on disk")
 class KvBadInputIT {
 
     @TempDir

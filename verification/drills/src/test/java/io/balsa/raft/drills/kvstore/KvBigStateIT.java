@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The state has 48 MiB by default, which exceeds the servers' caches. {@code -Dbig.state=1g} makes it a gigabyte. */
 @Tag("soak")
-@DisplayName("A state that is larger than the heap")
+@DisplayName("KvBigStateIT: A state that is larger than the heap")
 class KvBigStateIT {
 
     private static final Duration PATIENCE = Duration.ofMinutes(10);

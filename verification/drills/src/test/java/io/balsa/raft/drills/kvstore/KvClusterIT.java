@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("soak")
-@DisplayName("Three server processes")
+@DisplayName("KvClusterIT: Three server processes")
 class KvClusterIT extends ProcessClusterFixture {
 
     private static final List<Long> ALL = List.of(1L, 2L, 3L);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * the file storage cover the same behaviour without mounts.
  */
 @Tag("long")
-@DisplayName("Three server processes on small file systems")
+@DisplayName("KvFullDiskIT: Three server processes on small file systems")
 class KvFullDiskIT extends ProcessClusterFixture {
 
     private static final List<Long> ALL = List.of(1L, 2L, 3L);

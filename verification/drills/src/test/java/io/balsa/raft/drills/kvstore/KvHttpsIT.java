@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-@DisplayName("The command line with https:// addresses")
+@DisplayName("KvHttpsIT: The command line with https:// addresses")
 class KvHttpsIT {
 
     private static final String PASSWORD = "changeit";

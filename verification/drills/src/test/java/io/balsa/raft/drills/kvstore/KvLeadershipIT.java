@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("alone")
 @Tag("long")
-@DisplayName("In a cluster of three processes, the leader")
+@DisplayName("KvLeadershipIT: In a cluster of three processes, the leader")
 class KvLeadershipIT extends ProcessClusterFixture {
 
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(800);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-@DisplayName("kvstore log, on the store of a real server")
+@DisplayName("KvLogIT: kvstore log, on the store of a real server")
 class KvLogIT {
 
     @TempDir

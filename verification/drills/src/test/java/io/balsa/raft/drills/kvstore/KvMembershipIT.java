@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code -Dmembership.writes=N} sets the number of writes between two steps; the default is 300. */
 @Tag("soak")
-@DisplayName("A cluster of real processes whose members change while clients write")
+@DisplayName("KvMembershipIT: A cluster of real processes whose members change while clients write")
 class KvMembershipIT extends ProcessClusterFixture {
 
     private static final int WRITES = Integer.getInteger("membership.writes", 300);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * run keeps its logs, data and history.
  */
 @Tag("soak")
-@DisplayName("A cluster of real processes under mixed operations")
+@DisplayName("KvOperationsIT: A cluster of real processes under mixed operations")
 class KvOperationsIT {
 
     private static final long SEED = Numbers.parseLong(System.getProperty("operations.seed", "1"));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("kvstore.jar")
+@DisplayName("KvProgramIT: kvstore.jar")
 class KvProgramIT {
 
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the backup procedure of docs/operating/backup.md with real processes. */
-@DisplayName("A backup")
+@DisplayName("KvRestoreIT: A backup")
 @Tag("soak")
 class KvRestoreIT {
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Restarts each of three forwarding servers in turn with SIGTERM, {@code -Drestarts.rounds} times. The clients never retry. */
 @Tag("soak")
 @Tag("alone")
-@DisplayName("A rolling restart of real processes")
+@DisplayName("KvRollingRestartIT: A rolling restart of real processes")
 class KvRollingRestartIT {
 
     private static final int ROUNDS = Integer.getInteger("restarts.rounds", 10);

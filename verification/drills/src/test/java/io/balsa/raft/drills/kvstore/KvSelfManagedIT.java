@@ -43,7 +43,7 @@ import tools.jackson.databind.JsonNode;
  * odd seed servers forward writes, and the lost voter returns after its removal; with an even seed they redirect clients,
  * and it returns at once. A failed run keeps its logs and data.
  */
-@DisplayName("A self-managed cluster of real processes")
+@DisplayName("KvSelfManagedIT: A self-managed cluster of real processes")
 @Timeout(600)
 class KvSelfManagedIT {
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-@DisplayName("A server with a heap of 128 MB")
+@DisplayName("KvSmallHeapIT: A server with a heap of 128 MB")
 class KvSmallHeapIT {
 
     private static final int CLIENTS = 100;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("soak")
-@DisplayName("Three real processes under mutual TLS")
+@DisplayName("KvTlsIT: Three real processes under mutual TLS")
 class KvTlsIT extends ProcessClusterFixture {
 
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(800);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 @Tag("long")
-@DisplayName("kvstore demo --serve")
+@DisplayName("LiveDemoIT: kvstore demo --serve")
 @Timeout(180)
 class LiveDemoIT {
 

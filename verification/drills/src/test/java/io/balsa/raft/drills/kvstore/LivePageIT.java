@@ -28,7 +28,7 @@ import org.openqa.selenium.WebElement;
 
 @Tag("long")
 @Tag("alone")
-@DisplayName("The live page in a browser")
+@DisplayName("LivePageIT: The live page in a browser")
 @Timeout(300)
 class LivePageIT {
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Operates {@code raft-examples/spring-ledger}, which {@code scripts/soak ledger} builds from the installed artifacts. */
 @Tag("soak")
-@DisplayName("A standalone Spring Boot service")
+@DisplayName("SpringLedgerIT: A standalone Spring Boot service")
 @Timeout(600)
 class SpringLedgerIT {
 

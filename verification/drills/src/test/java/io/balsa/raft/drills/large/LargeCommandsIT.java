@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("soak")
 @Tag("alone")
 @Timeout(600)
-@DisplayName("A large command on three processes")
+@DisplayName("LargeCommandsIT: A large command on three processes")
 class LargeCommandsIT {
 
     private static final int KILLED_BYTES = 24 << 20;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("An executable jar")
+@DisplayName("BundledTermsIT: An executable jar")
 final class BundledTermsIT {
 
     private static final String TESTKIT = "../../raft-testkit/target/raft-testkit.jar";

@@ -42,7 +42,7 @@ import tools.jackson.databind.JsonNode;
  */
 @Tag("soak")
 @Timeout(1200)
-@DisplayName("An operator who follows the manual")
+@DisplayName("OperatorDrillIT: An operator who follows the manual")
 class OperatorDrillIT {
 
     private static final int GROUPS = 100;
