@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -103,6 +104,7 @@ class SessionQueueTest {
         assertThat(session.propose(new byte[4 << 20])).isNotDone();
     }
 
+    @Tag("long")
     @Test
     void holdsBackTheLargeCommandsThatANodeWouldRefuse() {
         List<CompletableFuture<Applied>> large = proposeLarge(LARGE_AT_ONCE + 2);

@@ -15,6 +15,7 @@ import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,6 +73,7 @@ final class SlowQuorumTest {
     }
 
     /** Without a limit on syncs, the core has none of the rules for slow votes. */
+    @Tag("long")
     @ParameterizedTest(name = "{0} voters, death reported: {2}")
     @CsvSource({
         "3, 0 0, false",

@@ -38,6 +38,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DiskExplorationTest {
 
     @Test
+    @DisplayName("finds no loss after an explicit bootstrap and one wipe")
+    void oneWipeLosesNothing() {
+        assertThat(assertSafe(DiskScope.of(2, 2, 1, 0, EXPLICIT))).contains(COMMAND_THEN_ALL_WIPES, SECOND_LEADER);
+    }
+
+    @Tag("long")
+    @Test
     @DisplayName("finds no loss after an explicit bootstrap")
     void explicitBootstrapLosesNothing() {
         assertSafeAndEventful(DiskScope.of(2, 2, 2, 0, EXPLICIT));

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers 1 and 2 are in the main sites, and server 3 only breaks ties. */
@@ -70,6 +71,7 @@ class PreferredLeaderTest {
         assertThat(cluster.applied(second)).containsExactly("a");
     }
 
+    @Tag("long")
     @Test
     void aVoterThatFlapsStopsAttractingTheLeadership() {
         start(true, 9, 5);
@@ -176,6 +178,7 @@ class PreferredLeaderTest {
         assertThat(cluster.awaitLeader()).isEqualTo(follower);
     }
 
+    @Tag("long")
     @Test
     void aVoterThatNeverTakesOverPausesWritesLessAndLessOften() {
         start(true, 0, 0);
@@ -192,6 +195,7 @@ class PreferredLeaderTest {
         assertThat(refused).isBetween(1, 5);
     }
 
+    @Tag("long")
     @Test
     void aVoterThatDeposesTheLeaderButCannotWinIsAskedLessAndLessOften() {
         cluster = new SteppedCluster(

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -80,6 +81,7 @@ class WaitingCommandTest {
         assertThat(replies.join()).containsExactly(Reply.Status.OK);
     }
 
+    @Tag("long")
     @Test
     void keepsItsPlaceDuringALongCommandOfTheLeader() {
         CompletableFuture<List<Reply.Status>> replies = post(/* patienceMillis= */ 60_000);

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -141,6 +142,7 @@ class ApplicationLevelTest {
         assertThatThrownBy(ApplicationLevel::current).hasMessageContaining("callAt");
     }
 
+    @Tag("long")
     @Test
     void aDeclarationOutsideAValidatorAffectsNoCommand() {
         ApplicationLevel.require(2);

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("SimulationCapabilitiesTest: A simulation of a user's state machine")
@@ -104,6 +105,7 @@ class SimulationCapabilitiesTest {
                 .toList();
     }
 
+    @Tag("long")
     @Test
     @DisplayName("accepts commands that fail on every replica")
     void acceptsFailedCommands() {

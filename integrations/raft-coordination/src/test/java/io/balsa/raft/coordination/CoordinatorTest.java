@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CoordinatorTest {
@@ -257,6 +258,7 @@ class CoordinatorTest {
         assertThat(now(coordinator.get("a"))).isEmpty();
     }
 
+    @Tag("long")
     @Test
     void aBurstOfWritesDoesNotStarveTheRenewals() {
         List<Runnable> backlog = new ArrayList<>();

@@ -130,6 +130,7 @@ class RealNodesTest {
         }
     }
 
+    @Tag("long")
     @Test
     void threadsThatLockAndTimeOutNeverOverlapAndLeaveTheLockFree() {
         ExecutorService threads = Executors.newCachedThreadPool();

@@ -38,6 +38,12 @@ final class ShortcutTest {
 
     @Test
     void generatedAndMutatedInputsHaveTheSameOutcomeWithoutTheShortcut() {
+        compare(3, 1000);
+    }
+
+    @Tag("long")
+    @Test
+    void moreInputsHaveTheSameOutcomeWithoutTheShortcut() {
         compare(1, 8000);
     }
 

@@ -50,6 +50,7 @@ final class ValidationHeapTest {
 
     private final ValidationHeap heap = new ValidationHeap(1000);
 
+    @Tag("long")
     @Test
     void aCommandThatCannotFitIsRefusedWithoutExhaustingTheHeap(@TempDir Path directory) throws Exception {
         assertThat(validate(LargeImports.MAPS, 5, 12, directory)).contains("TOO_LARGE", "the heap has 60 MiB");

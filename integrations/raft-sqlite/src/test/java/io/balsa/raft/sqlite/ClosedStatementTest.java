@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,6 +94,7 @@ final class ClosedStatementTest {
     }
 
     /** Each bit of {@code commits} ends the batch after one command. An undo may repeat the commands before it. */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 4, 5})
     void onlyAnExceptionThatReachesTheNodeUndoesTheCommandWhereverBatchesEnd(int libraryLevel) {

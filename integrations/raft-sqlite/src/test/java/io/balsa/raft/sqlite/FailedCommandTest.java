@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,6 +94,7 @@ final class FailedCommandTest {
         aFailedCommandLeavesNoTraceAt(4, code, sql);
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             19 | INSERT INTO t VALUES (1, 1), (2, 1)
@@ -152,6 +154,7 @@ final class FailedCommandTest {
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -207,6 +210,7 @@ final class FailedCommandTest {
     }
 
     /** Each bit of {@code commits} ends the batch after one command, so replicas that batch differently are compared. */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 4, 5})
     void aCaughtErrorKeepsItsPartialWritesWhereverBatchesEnd(int libraryLevel) {

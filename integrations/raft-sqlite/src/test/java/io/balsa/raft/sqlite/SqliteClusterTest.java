@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +54,7 @@ final class SqliteClusterTest {
         assertThat(cluster.followers()).map(this::contents).containsOnly(contents(cluster.leader()));
     }
 
+    @Tag("long")
     @Test
     void aCommandThatIsProposedAtTheFirstElectionIsAlreadyStrict() {
         try (Nodes nodes = new Nodes("first")) {

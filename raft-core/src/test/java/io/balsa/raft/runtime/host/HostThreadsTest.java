@@ -6,6 +6,8 @@ import io.balsa.raft.fixtures.Launcher;
 import io.balsa.raft.fixtures.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,10 +15,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Starts a host in another JVM, which is the only way to choose the number of processors. */
 final class HostThreadsTest {
 
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theDefaultsAreHalfTheProcessors() throws IOException {
+        assertThreads(12, 6, 6);
+    }
+
+    @Tag("long")
     @ParameterizedTest
-    @CsvSource({"1, 1, 4", "12, 6, 6", "100, 8, 32"})
-    void theDefaultsAreHalfTheProcessorsWithinLimits(int processors, int consensus, int apply, @TempDir Path directory)
-            throws IOException {
+    @CsvSource({"1, 1, 4", "100, 8, 32"})
+    void theDefaultsHaveLimits(int processors, int consensus, int apply) throws IOException {
+        assertThreads(processors, consensus, apply);
+    }
+
+    private void assertThreads(int processors, int consensus, int apply) throws IOException {
         Launcher.java("-XX:ActiveProcessorCount=" + processors)
                 .mainClass(Child.class, Integer.toString(consensus), Integer.toString(apply))
                 .run(directory)

@@ -49,6 +49,7 @@ class LeaderPlanTest {
         }
     }
 
+    @Tag("long")
     @Test
     void balancingEndsAlthoughHostsRefuse() {
         for (int seed = 0; seed < SEEDS; seed++) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ class OverloadTest {
     private final List<Integer> notApplied = new ArrayList<>();
     private int proposed;
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({"1, 120", "1, 200", "1, 1000", "4, 200", "4, 1000", "32, 200", "32, 1000"})
     void mostOfTheCapacityIsAcknowledgedInTime(int clients, int perSecond) {

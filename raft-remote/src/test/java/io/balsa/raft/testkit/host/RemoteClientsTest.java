@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Multi-group hosts with real remote clients. {@code scripts/simulate} runs larger sweeps and replays a seed. */
 class RemoteClientsTest {
 
+    @Tag("long")
     @Test
     void aFewSeedsPassAndTheFirstRepeatsExactly() {
         SweepResult result = sweep(3);

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -63,6 +64,7 @@ class OversizedLoadsTest {
         assertThat(mostAtOnce).hasValue(1);
     }
 
+    @Tag("long")
     @Test
     void followersWithFullDisksDoNotKeepAnotherFromCatchingUp() {
         AtomicBoolean full = new AtomicBoolean(true);

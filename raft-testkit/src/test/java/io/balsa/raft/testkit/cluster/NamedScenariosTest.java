@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("NamedScenariosTest: Three simulated servers with active clients")
@@ -80,6 +81,7 @@ class NamedScenariosTest {
         assertThat(run.coverage().of(Counter.OPERATIONS_OK)).isGreaterThan(500);
     }
 
+    @Tag("long")
     @Test
     @DisplayName("transfer: the target leads in the next term, and the request returns its id")
     void transfer() {
@@ -102,6 +104,7 @@ class NamedScenariosTest {
         assertThat(run.coverage().of(Counter.TRANSFERS)).isEqualTo(1);
     }
 
+    @Tag("long")
     @Test
     @DisplayName("priority: when the leader dies, the follower with the higher priority is elected")
     void priority() {
@@ -119,6 +122,7 @@ class NamedScenariosTest {
         assertRunPasses();
     }
 
+    @Tag("long")
     @Test
     @DisplayName("stalled disk: the leader steps down although it sends heartbeats, and the others keep committing")
     void stalledDisk() {
@@ -138,6 +142,7 @@ class NamedScenariosTest {
         assertRunPasses();
     }
 
+    @Tag("long")
     @Test
     @DisplayName("suspected peer: a partitioned follower is reported as silent until it returns, and the leader stays")
     void suspectedPeer() {

@@ -18,6 +18,7 @@ class SelfManagedTest {
         assertPasses(new Sweep.Request(213, 50, 1));
     }
 
+    @Tag("long")
     @Test
     void aSeedRepeatsItsRun() {
         RunResult first = run(1);

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ class StorageExampleTest {
                 .map(promise -> DynamicTest.dynamicTest(promise.toString(), () -> promise.check(mine)));
     }
 
+    @Tag("long")
     @TestFactory
     @DisplayName("has an example that passes on a simulated disk")
     Stream<DynamicTest> keepsItsPromisesOnASimulatedDisk() {

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.testkit.plan.Plan;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sync of the shared log outlasts both an election timeout and a replica's turn to campaign (ADR 124). */
+@Tag("long")
 final class SlowHostsTest {
 
     @ParameterizedTest(name = "{0} of two survivors")

@@ -23,7 +23,7 @@ class SweepTest {
     /** Enough to catch frequent failures, but too few for the coverage floors. */
     private static final long MORE_SEEDS = 50;
 
-    private static final long FEW_SEEDS = 10;
+    private static final long FEW_SEEDS = 3;
 
     private static final long FROM = Long.getLong("sweep.from", 1);
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ class GoldenStoresTest {
         assertThat(SampleStores.GROUPS_WITH_DATABASES).map(stores::applied).containsOnly(NEW_COMMANDS);
     }
 
+    @Tag("long")
     @ParameterizedTest(name = "{0}")
     @MethodSource("io.balsa.raft.compatibility.GoldenStores#all")
     @DisplayName("rebuilds their databases from snapshot and log, and reaches the state that the release did")
