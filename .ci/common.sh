@@ -148,12 +148,26 @@ build_libraries() {
     [[ -n "${LIBRARIES_BUILT:-}" ]] || build_jars "${write_class_paths[@]}" -pl "$(libraries . | paste -sd ,)" -am
 }
 
+# maven_verify [MAVEN_ARGUMENT...]: CI keeps only the console, so a failure also prints the log of each class that Maven's errors name.
+maven_verify() {
+    local class log
+    mkdir -p target
+    rm -f {*,*/*}/target/*-reports/*-output.txt
+    maven verify "$@" | tee target/tests.log && return
+    while read -r class; do
+        for log in {*,*/*}/target/*-reports/*."$class"-output.txt; do
+            [[ ! -e "$log" ]] || tail --verbose --lines 300 "$log"
+        done
+    done < <(grep -aF '[ERROR]' target/tests.log | grep -aoE '\b[A-Z]\w*(Test|IT)\b' | sort -u)
+    grep -aF '[ERROR]' target/tests.log | tail --lines 40
+    return 1
+}
+
 # run_tests TAGS [MAVEN_ARGUMENT...]: fails if no test ran, so that renaming a class cannot empty a step.
 # It takes one module at a time, because the tests tagged "alone" must not share the CPUs.
 run_tests() {
-    mkdir -p target
     rm -f {.,*,*/*}/target/failsafe-reports/failsafe-summary.xml # Failsafe would add an earlier run's failures to this one's
-    maven verify -T 1 -Dtest.tags="$1" -Dtest.jit=4 -D{surefire,failsafe}.failIfNoSpecifiedTests=false "${@:2}" | tee target/tests.log
+    maven_verify -T 1 -Dtest.cpus=1C -Dtest.tags="$1" -Dtest.jit=4 -D{surefire,failsafe}.failIfNoSpecifiedTests=false "${@:2}"
     grep -qE 'Tests run: [1-9]' target/tests.log || fail "No test matches: $*"
 }
 
