@@ -27,7 +27,7 @@ public final class ClientTls {
 
     /**
      * A context for a client without a certificate, which trusts only the CAs in a PEM or DER file. It reads the file as
-     * {@link Tls#pem} does.
+     * {@link Tls#pem} does, but skips an incomplete block if the JDK does.
      *
      * @throws IOException if the file cannot be read or holds no certificate
      */
