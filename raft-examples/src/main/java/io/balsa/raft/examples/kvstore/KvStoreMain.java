@@ -7,7 +7,9 @@ import io.balsa.raft.examples.kvstore.cli.ServerCommand;
 import io.balsa.raft.examples.kvstore.demo.DemoCommand;
 import io.balsa.raft.examples.kvstore.server.KvServer;
 import io.balsa.raft.examples.kvstore.server.ServerSettings;
-import io.balsa.raft.version.Release;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Properties;
 import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -83,8 +85,15 @@ public final class KvStoreMain extends MainCommand {
 
     static final class Version implements CommandLine.IVersionProvider {
         @Override
-        public String[] getVersion() {
-            return new String[] {"kvstore, part of Balsa 0.1.0 (" + Release.name() + ")"};
+        public String[] getVersion() throws IOException {
+            Properties build = new Properties();
+            try (InputStream in = Version.class.getResourceAsStream("/META-INF/balsa/raft-core/release.properties")) {
+                if (in != null) {
+                    build.load(in);
+                }
+            }
+            String release = build.getProperty("release", "unknown");
+            return new String[] {"kvstore, part of Balsa 0.1.0 (release " + release + ")"};
         }
     }
 }
