@@ -3,8 +3,10 @@ package io.balsa.raft.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -51,6 +53,21 @@ class TiersTest {
                                 test.name.endsWith("IT")
                                         ? "maven-failsafe-plugin"
                                         : "/" + test.name + ".java</include>"));
+    }
+
+    @Test
+    void noTestWithRealNodesRunsAtIdlePriority() throws IOException {
+        String listed = SourceFile.pomOf("raft-testkit").split("</?real.time.tests>", -1)[1];
+        PathMatcher realTime = FileSystems.getDefault().getPathMatcher("glob:{" + listed + "}");
+        Pattern realClock = Pattern.compile("\\b(RaftCluster|Awaitility)\\b");
+
+        try (Stream<Path> files = Files.walk(SourceFile.reactorRoot().resolve("raft-testkit/src/test/java"))) {
+            assertThat(files.filter(file -> file.toString().endsWith("Test.java"))
+                            .filter(file ->
+                                    realClock.matcher(SourceFile.read(file)).find()))
+                    .isNotEmpty()
+                    .allMatch(realTime::matches, "listed in real.time.tests");
+        }
     }
 
     @Test
