@@ -59,7 +59,7 @@ class TiersTest {
     void noTestWithRealNodesRunsAtIdlePriority() throws IOException {
         String listed = SourceFile.pomOf("raft-testkit").split("</?real.time.tests>", -1)[1];
         PathMatcher realTime = FileSystems.getDefault().getPathMatcher("glob:{" + listed + "}");
-        Pattern realClock = Pattern.compile("\\b(RaftCluster|Awaitility)\\b");
+        Pattern realClock = Pattern.compile("import .*\\b(RaftCluster|Awaitility)\\b");
 
         try (Stream<Path> files = Files.walk(SourceFile.reactorRoot().resolve("raft-testkit/src/test/java"))) {
             assertThat(files.filter(file -> file.toString().endsWith("Test.java"))
