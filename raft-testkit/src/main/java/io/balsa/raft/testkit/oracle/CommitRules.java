@@ -1,7 +1,12 @@
 package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.message.Message;
 
 /** Checks which entries a server may consider committed (S6, S7, S8), and the consequences for the other servers. */
 final class CommitRules {
@@ -17,6 +22,17 @@ final class CommitRules {
         this.committedLog = committedLog;
         this.termLeaders = termLeaders;
         this.fullCheck = fullCheck;
+    }
+
+    static void onStep(ServerView view, Input input) {
+        if (input instanceof Input.Received received) {
+            Message message = received.message();
+            if (message instanceof AppendEntries
+                    || message instanceof Heartbeat
+                    || message instanceof InstallSnapshot) {
+                view.heardLeaderTerm = Math.max(view.heardLeaderTerm, message.term());
+            }
+        }
     }
 
     void onCommit(ServerView view, Ready ready, boolean staysLeader, PreviousMembership before) {
@@ -42,7 +58,8 @@ final class CommitRules {
             Electorate committedBy = requireQuorum(view, last, before);
             committedLog.extend(view.log, last, term);
             fullCheck.onCommitted(committedBy, term);
-        } else if (view.ledTerm == term && ready.term() == term) {
+        } else if (view.ledTerm == term && (ready.term() == term || view.heardLeaderTerm <= term)) {
+            // It counted the replicas itself, even if a candidate then deposed it within the same Ready.
             committedLog.onLateCommit(term, last);
         }
     }

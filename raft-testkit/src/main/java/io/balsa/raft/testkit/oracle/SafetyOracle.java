@@ -291,6 +291,7 @@ public final class SafetyOracle implements ServerEvents {
     /** The checks of {@link #onStep(NodeId, RaftCore, Input)} that need no real core. */
     void onStep(NodeId id, Input input) {
         ServerView view = runningView(id, "steps");
+        CommitRules.onStep(view, input);
         if (input instanceof Input.ReadRequested read) {
             reads.onRequested(view, read);
         } else {

@@ -100,6 +100,7 @@ final class ServerView {
 
     long term;
     long ledTerm; // the last term it led
+    long heardLeaderTerm; // the highest term whose leader may have given it a commit index
     long commitIndex;
     long applied;
     long leaseTerm; // the last term that it had a lease in
@@ -266,6 +267,7 @@ final class ServerView {
         LoggedMemberships.Entry initial = new LoggedMemberships.Entry(0, initialMembership);
         store = new StoreView(id, storeId, committedLog, initial);
         ledTerm = 0;
+        heardLeaderTerm = 0;
         campaignedTerm = 0;
     }
 

@@ -29,6 +29,12 @@ class SelfManagedTest {
         assertThat(second.coverage().ownFloors()).isEqualTo(first.coverage().ownFloors());
     }
 
+    @Tag("long")
+    @Test
+    void aPausedLeaderMayCommitAndStepDownInOneReady() {
+        assertThat(run(345_593_226_733L).violation()).isEmpty();
+    }
+
     /** The mutants name this test, which stops at the first seed that fails. */
     @Test
     @Tag("soak")
