@@ -228,6 +228,7 @@ class HostOperationsTest {
 
         assertThat(cluster.balsa(0, "host replace 3 4 " + cluster.peer(4), 1, 4))
                 .contains("in " + GROUPS + " groups");
+        cluster.eventually(0, "doctor", "HEALTHY: all 3", 1); // host 1 learns the new client address in the background
         assertThat(cluster.balsa(0, "host replace 3 4 " + cluster.peer(4), 1)).contains("in 0 groups");
         assertThat(cluster.balsa(0, "host replace 1 5 " + cluster.peer(5), 1, 5))
                 .contains("in " + GROUPS + " groups");
