@@ -14,6 +14,7 @@ import io.balsa.raft.transport.http.Server;
 import io.balsa.raft.transport.http.TestAuthority;
 import io.balsa.raft.transport.http.Tls;
 import io.balsa.raft.transport.http.credential.PemFile;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.cert.CertificateFactory;
 import java.security.interfaces.ECPrivateKey;
 import java.time.Duration;
 import java.util.Arrays;
@@ -266,8 +268,25 @@ class CredentialsTest {
         String flawed = ("-----BEGIN CERTIFICATE-----\n" + rest).indent(2);
         Path file = Files.writeString(
                 directory.resolve("flawed"), flawed + Files.readString(issued.certificateFile()) + flawed);
+        byte[] bytes = Files.readAllBytes(file);
 
-        assertThat(new PemFile(file, Files.readAllBytes(file)).certificates()).containsExactly(issued.certificate());
+        if (jdkReads(bytes)) {
+            assertThat(new PemFile(file, bytes).certificates()).containsExactly(issued.certificate());
+        } else {
+            assertThatThrownBy(() -> new PemFile(file, bytes).certificates())
+                    .hasMessageContainingAll(file.toString(), "malformed");
+        }
+    }
+
+    /** JDK 17 skips an indented block, but JDK 25 parses it. */
+    private static boolean jdkReads(byte[] bytes) {
+        try {
+            return !CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(bytes))
+                    .isEmpty();
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
     }
 
     @Test
