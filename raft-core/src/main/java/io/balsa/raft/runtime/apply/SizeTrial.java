@@ -17,6 +17,9 @@ final class SizeTrial {
 
     private static final int MAX_GROWTH = 4;
 
+    /** The first trial may hold this many first windows. A read can already meet a larger burst after an idle time. */
+    private static final int BURST_WINDOWS = 3;
+
     // The trial rests for a multiple of an overrun's length. The disk may have caused the first one, so the multiple
     // starts small.
     private static final int FIRST_REST_FACTOR = 2;
@@ -38,12 +41,16 @@ final class SizeTrial {
     private long overloadNanos; // the time of the rests since the last idle time
     private double patienceTargets;
     private boolean isLong;
+    private boolean resting;
+    private int burstCommands; // 0 after the first overrun
+    private double smallCostNanos; // the lowest cost per command in a transaction that needed no trial
 
     /** @param refusesLate whether the node refuses commands that wait for the window. A bulk load that only waits gets no long trial */
     SizeTrial(long targetNanos, int firstCommands, boolean refusesLate) {
         this.targetNanos = targetNanos;
         this.firstCommands = firstCommands;
         commands = firstCommands;
+        burstCommands = BURST_WINDOWS * firstCommands;
         patienceTargets = refusesLate ? FIRST_PATIENCE_TARGETS : Double.POSITIVE_INFINITY;
     }
 
@@ -53,24 +60,40 @@ final class SizeTrial {
      * @param windowNanos how long a whole window should take
      */
     void add(int size, long nanos, long idleNanos, double windowNanos) {
-        if (idleNanos >= targetNanos) {
+        double costNanos = costOf(size, nanos);
+        if (idleNanos >= targetNanos || lastCommands == 0) {
             keepsFirstWindow = true;
             restNanos = 0;
             restFactor = FIRST_REST_FACTOR;
             overloadNanos = 0;
+            smallCostNanos = costNanos;
+        } else if (size <= firstCommands || nanos <= windowNanos) {
+            smallCostNanos = Math.min(smallCostNanos, costNanos);
         }
         keepsFirstWindow &= nanos <= windowNanos;
         restNanos = Math.max(0, restNanos - nanos);
         overloadNanos += restNanos > 0 ? nanos : 0;
-        if (restNanos == 0 && nanos > OVERRUN_SHARE * riskedNanos()) {
+        if (restNanos == 0 && nanos > OVERRUN_SHARE * riskedNanos(costNanos)) {
+            burstCommands = 0;
+            smallCostNanos = Math.max(smallCostNanos, costNanos); // the commands may have become dearer
             onOverrun(nanos);
         }
-        // Two transactions share the window, and a read may wait for both.
-        double growth = Math.min(MAX_GROWTH, riskedNanos() / Math.max(1, nanos + lastNanos));
-        int tried = restNanos > 0 ? 0 : (int) (growth * (size + lastCommands));
-        commands = Math.max(tried, keepsFirstWindow ? firstCommands : 0);
+        resting = restNanos > 0;
+        commands = Math.max(resting ? 0 : nextWindow(size, nanos), keepsFirstWindow ? firstCommands : 0);
         lastCommands = size;
         lastNanos = nanos;
+    }
+
+    /** Two transactions share the window, and a read may wait for both. Once size pays off, only the larger transaction shows the cost. */
+    private int nextWindow(int size, long nanos) {
+        int both = size + lastCommands;
+        double largerCostNanos = size >= lastCommands ? costOf(size, nanos) : costOf(lastCommands, lastNanos);
+        double costNanos = largerCostNanos < smallCostNanos ? largerCostNanos : costOf(both, nanos + lastNanos);
+        return Math.min(Math.max(burstCommands, MAX_GROWTH * both), (int) (riskedNanos(costNanos) / costNanos));
+    }
+
+    private static double costOf(int size, long nanos) {
+        return Math.max(1, (double) nanos / size);
     }
 
     private void onOverrun(long nanos) {
@@ -84,8 +107,16 @@ final class SizeTrial {
         restFactor = Math.min(MAX_REST_FACTOR, 2 * restFactor);
     }
 
-    private double riskedNanos() {
-        return (double) targetNanos * (isLong ? LONG_RISKED_TARGETS : RISKED_TARGETS);
+    /** How long the window may take at this cost per command. Transactions that halve the cost may take twice as long. */
+    private double riskedNanos(double costNanos) {
+        double earnedNanos = Math.max(1, smallCostNanos / costNanos) * RISKED_TARGETS * targetNanos;
+        double maxNanos = (double) LONG_RISKED_TARGETS * targetNanos;
+        return isLong ? maxNanos : Math.min(maxNanos, Math.max(earnedNanos, burstCommands * smallCostNanos));
+    }
+
+    /** Whether a transaction has recently overrun. Otherwise larger transactions may yet make the commands cheaper. */
+    boolean isResting() {
+        return resting;
     }
 
     /** The window that the trial needs; 0 if it needs none. */

@@ -262,10 +262,61 @@ class ApplyPaceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {600, 800, 1000})
-    void aNodeThatRefusesLateCommandsFindsAHigherLevel(int levelMillis) {
+    @CsvSource({"10, 400, 0", "10, 600, 0", "10, 600, 30", "10, 800, 10", "10, 1000, 0", "2, 600, 0"})
+    void transactionsThatMakeCommandsCheaperGrowQuickly(int commandMillis, int levelMillis, int jitterPercent) {
+        for (int seed = 0; seed < 20; seed++) {
+            Random disk = new Random(seed);
+            pace = pace(false);
+            List<Integer> sizes = new ArrayList<>();
+
+            load(10_000, size -> {
+                sizes.add(size);
+                int percent = 100 + disk.nextInt(-jitterPercent, jitterPercent + 1);
+                return Math.min(levelMillis, 20 + size * commandMillis) * MILLI * percent / 100;
+            });
+
+            assertThat(sizes.subList(0, 10)).as("seed %d", seed).anyMatch(size -> size >= 1000);
+        }
+    }
+
+    @Test
+    void cheaperCommandsEarnNoTransactionOfSeveralSeconds() {
+        Load load = load(10_000, size -> (long) (60 * Math.sqrt(size) * MILLI));
+
+        assertThat(60 * Math.sqrt((double) load.widestWindow())).isLessThan(2200);
+    }
+
+    @Test
+    void commitsMakeAQueueLookLongOnlyAfterALargerTransactionHasOverrun() {
+        for (int i = 0; i < 3; i++) {
+            cycle(0, 1, 0, 30 * MILLI);
+            cycle(0, 38, 0, 400 * MILLI);
+        }
+        assertThat(pace.nanosFor(1000)).isZero();
+
+        cycle(0, 198, 0, 2000 * MILLI);
+
+        assertThat(pace.nanosFor(1000)).isBetween(8000 * MILLI, 12_000 * MILLI);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"70, false", "400, true"})
+    void aCrowdedHostProbesOnlyCommitsWhoseProofCouldLengthenTheTurn(int commitMillis, boolean probes) {
+        pace = new ApplyPace(
+                () -> nowNanos, 1000 * MILLI, /* batches= */ false, /* refusesLate= */ false, new TurnLength());
+
+        for (int i = 0; i < 10; i++) {
+            cycle(600 * MILLI, 800, MILLI, commitMillis * MILLI);
+        }
+
+        assertThat(pace.probesCommits()).isEqualTo(probes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 600", "10, 800", "10, 1000", "2, 1000"})
+    void aNodeThatRefusesLateCommandsFindsAHigherLevel(int commandMillis, int levelMillis) {
         pace = refusingPace();
-        IntToLongFunction commitNanos = size -> Math.min(levelMillis, 20 + size * 10) * MILLI;
+        IntToLongFunction commitNanos = size -> Math.min(levelMillis, 20 + size * commandMillis) * MILLI;
         load(10_000, commitNanos);
 
         Load load = load(10_000, commitNanos);

@@ -41,7 +41,7 @@ class HealthyWorkloadsTest {
     void seedsThatOnceFailedPass() {
         assertThat(violations(LongStream.of(
                         740001828, 740001214, 800001405, 900000336, 910000202, 920000264, 920000868, 920000944,
-                        950000506)))
+                        950000506, 970000794, 970000817)))
                 .isEmpty();
     }
 
