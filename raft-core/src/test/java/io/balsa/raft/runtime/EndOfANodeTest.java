@@ -113,8 +113,6 @@ class EndOfANodeTest {
 
     private void hang() {
         blocked.countDown();
-        while (release.getCount() > 0) {
-            Thread.onSpinWait();
-        }
+        Threads.hangUntil(release);
     }
 }

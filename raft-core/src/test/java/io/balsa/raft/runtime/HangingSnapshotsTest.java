@@ -37,9 +37,7 @@ class HangingSnapshotsTest {
 
     private void hang() {
         blocked.countDown();
-        while (release.getCount() > 0) {
-            Thread.onSpinWait();
-        }
+        Threads.hangUntil(release);
     }
 
     @AfterEach

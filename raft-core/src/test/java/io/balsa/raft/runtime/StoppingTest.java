@@ -73,9 +73,7 @@ class StoppingTest {
     private byte[] block(Command command) {
         applied.incrementAndGet();
         blocked.countDown();
-        while (release.getCount() > 0) {
-            Thread.onSpinWait();
-        }
+        Threads.hangUntil(release);
         return command.data();
     }
 
