@@ -2,7 +2,7 @@ package io.balsa.raft.runtime.apply;
 
 /**
  * Lets a database's transactions grow until one overruns (ADR 173). Small transactions make each command look dear if the disk is erratic,
- * or if commits level off because commands share pages. Only a larger transaction shows that. A node that has refused commands for long
+ * or if commits level off because commands share pages. Only a larger transaction shows that. A node whose load has outrun it for long
  * risks more in a <em>long trial</em>, whose limit stands until a transaction overruns that too. Threads use this class as they use
  * {@link ApplyCost}.
  */
@@ -31,6 +31,7 @@ final class SizeTrial {
 
     private final long targetNanos;
     private final int firstCommands;
+    private final LoadTrend load;
 
     private int commands;
     private int lastCommands;
@@ -39,19 +40,18 @@ final class SizeTrial {
     private long restNanos;
     private int restFactor = FIRST_REST_FACTOR;
     private long overloadNanos; // the time of the rests since the last idle time
-    private double patienceTargets;
+    private double patienceTargets = FIRST_PATIENCE_TARGETS;
     private boolean isLong;
     private boolean resting;
     private int burstCommands; // 0 after the first overrun
     private double smallCostNanos; // the lowest cost per command in a transaction that needed no trial
 
-    /** @param refusesLate whether the node refuses commands that wait for the window. A bulk load that only waits gets no long trial */
-    SizeTrial(long targetNanos, int firstCommands, boolean refusesLate) {
+    SizeTrial(long targetNanos, int firstCommands, LoadTrend load) {
         this.targetNanos = targetNanos;
         this.firstCommands = firstCommands;
+        this.load = load;
         commands = firstCommands;
         burstCommands = BURST_WINDOWS * firstCommands;
-        patienceTargets = refusesLate ? FIRST_PATIENCE_TARGETS : Double.POSITIVE_INFINITY;
     }
 
     /**
@@ -66,6 +66,7 @@ final class SizeTrial {
             restNanos = 0;
             restFactor = FIRST_REST_FACTOR;
             overloadNanos = 0;
+            load.reset();
             smallCostNanos = costNanos;
         } else if (size <= firstCommands || nanos <= windowNanos) {
             smallCostNanos = Math.min(smallCostNanos, costNanos);
@@ -97,7 +98,8 @@ final class SizeTrial {
     }
 
     private void onOverrun(long nanos) {
-        if (!isLong && overloadNanos >= patienceTargets * targetNanos) {
+        boolean isOutrun = load.sample();
+        if (!isLong && isOutrun && overloadNanos >= patienceTargets * targetNanos) {
             isLong = true;
             return;
         }

@@ -57,7 +57,7 @@ class ApplyAgentTest {
                 Probe.NONE,
                 StateHome.MEMORY,
                 ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())),
-                new ApplyPace(() -> 0, 1_000_000_000, false, /* refusesLate= */ false, null));
+                new ApplyPace(() -> 0, 1_000_000_000, false, new LoadTrend(new ByteBudget(1), false), null));
     }
 
     private ApplyAgent agent(CommittedEntries committed) {

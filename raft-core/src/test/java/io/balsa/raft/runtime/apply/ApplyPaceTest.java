@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.TurnLength;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ class ApplyPaceTest {
 
     private long nowNanos = -5000 * MILLI;
     private long index;
+    private final ByteBudget pending = new ByteBudget(32 << 20);
     private ApplyPace pace = pace(false);
 
     @ParameterizedTest
@@ -153,7 +155,7 @@ class ApplyPaceTest {
     @Test
     void aLongWaitBehindLongCommandsLeavesAFullTurnOfCommands() {
         TurnLength turns = new TurnLength();
-        pace = new ApplyPace(() -> nowNanos, 1000 * MILLI, /* batches= */ false, /* refusesLate= */ false, turns);
+        pace = new ApplyPace(() -> nowNanos, 1000 * MILLI, /* batches= */ false, new LoadTrend(pending, false), turns);
 
         for (int i = 0; i < 20; i++) {
             turns.add(300 * MILLI, pace.targetNanos());
@@ -167,7 +169,7 @@ class ApplyPaceTest {
     @Test
     void aLongWaitBehindShortCommandsShortensTheTurns() {
         pace = new ApplyPace(
-                () -> nowNanos, 1000 * MILLI, /* batches= */ false, /* refusesLate= */ false, new TurnLength());
+                () -> nowNanos, 1000 * MILLI, /* batches= */ false, new LoadTrend(pending, false), new TurnLength());
 
         for (int i = 0; i < 500; i++) {
             cycle(2000 * MILLI, (int) (pace.turnNanos() / MILLI), pace.turnNanos(), 0);
@@ -303,7 +305,7 @@ class ApplyPaceTest {
     @CsvSource({"70, false", "400, true"})
     void aCrowdedHostProbesOnlyCommitsWhoseProofCouldLengthenTheTurn(int commitMillis, boolean probes) {
         pace = new ApplyPace(
-                () -> nowNanos, 1000 * MILLI, /* batches= */ false, /* refusesLate= */ false, new TurnLength());
+                () -> nowNanos, 1000 * MILLI, /* batches= */ false, new LoadTrend(pending, false), new TurnLength());
 
         for (int i = 0; i < 10; i++) {
             cycle(600 * MILLI, 800, MILLI, commitMillis * MILLI);
@@ -325,6 +327,34 @@ class ApplyPaceTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"2, 800", "2, 1000", "1, 1200"})
+    void aLoadThatOutrunsTheWindowFindsAHigherLevel(int commandMillis, int levelMillis) {
+        int commandsPerMilli = 2;
+
+        Load load = load(10_000, size -> {
+            long millis = Math.min(levelMillis, 20 + size * commandMillis);
+            pending.add(commandsPerMilli * millis - size);
+            return millis * MILLI;
+        });
+
+        assertThat(load.widestWindow()).isGreaterThan(4096);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "31, 1"})
+    void aLevelBacklogCostsALongTrialOnlyAtTheLimitOfPendingBytes(int pendingMebibytes, int longTrials) {
+        pending.add((long) pendingMebibytes << 20);
+        List<Integer> sizes = new ArrayList<>();
+
+        load(10_000, size -> {
+            sizes.add(size);
+            return size * 5L * MILLI;
+        });
+
+        assertThat(sizes).filteredOn(size -> size * 5 > 1700).hasSize(longTrials);
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 5})
     void oneSlowCommitEndsTheTrialOnlyBriefly(int slowCommit) {
         AtomicInteger commits = new AtomicInteger();
@@ -340,7 +370,7 @@ class ApplyPaceTest {
 
     @ParameterizedTest
     @CsvSource({"false, 0", "true, 1"})
-    void onlyANodeThatRefusesCommandsRisksALongTrialAndOnlyOnce(boolean refusesLate, int longTrials) {
+    void aNodeThatRefusesCommandsRisksALongTrialButOnlyOnce(boolean refusesLate, int longTrials) {
         pace = refusesLate ? refusingPace() : pace(false);
         List<Integer> sizes = new ArrayList<>();
 
@@ -451,12 +481,17 @@ class ApplyPaceTest {
     }
 
     private ApplyPace pace(boolean batches) {
-        return new ApplyPace(() -> nowNanos, 1000 * MILLI, batches, /* refusesLate= */ false, /* sharedTurns= */ null);
+        return new ApplyPace(
+                () -> nowNanos, 1000 * MILLI, batches, new LoadTrend(pending, false), /* sharedTurns= */ null);
     }
 
     private ApplyPace refusingPace() {
         return new ApplyPace(
-                () -> nowNanos, 1000 * MILLI, /* batches= */ false, /* refusesLate= */ true, /* sharedTurns= */ null);
+                () -> nowNanos,
+                1000 * MILLI,
+                /* batches= */ false,
+                new LoadTrend(pending, true),
+                /* sharedTurns= */ null);
     }
 
     private long window() {
