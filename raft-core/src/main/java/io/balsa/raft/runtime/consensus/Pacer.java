@@ -117,7 +117,7 @@ public final class Pacer implements Duty, ProposalFilter {
         boolean releasesAll = failsEverything()
                 || (flushing
                         && !paused
-                        && pace.nanosFor(queue.size())
+                        && pace.nanosForBacklog(queue.size())
                                 <= config.electionTimeout().toNanos());
         List<Proposal> admitted = releasesAll ? queue.takeAll() : takeDue();
         admitted.addAll(renewals);

@@ -295,6 +295,7 @@ class ApplyPaceTest {
             cycle(0, 38, 0, 400 * MILLI);
         }
         assertThat(pace.nanosFor(1000)).isZero();
+        assertThat(pace.nanosForBacklog(1000)).isGreaterThan(5000 * MILLI);
 
         cycle(0, 198, 0, 2000 * MILLI);
 
