@@ -10,13 +10,17 @@ import static io.balsa.raft.testkit.oracle.ScriptedCluster.noOp;
 import static io.balsa.raft.testkit.oracle.ScriptedCluster.state;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Input;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.AppendEntriesRejected;
+import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
 import java.util.Optional;
@@ -304,6 +308,40 @@ class DurabilityOracleTest {
         @DisplayName("reject a term that was never written")
         void stateNeverWritten() {
             assertViolates("D7", () -> cluster.restarts(N1, state(5, N1), noOp(1, 2), entries(2, 3, 2)));
+        }
+    }
+
+    @Nested
+    @DisplayName("for commit records (D10)")
+    class CommitRecords {
+
+        private final CommitRecord firstEntry = new CommitRecord(new LogPosition(1, 2), LogPosition.ZERO);
+
+        /** Server 2 commits the entry of server 1 in term 3, which server 1 has not heard of. */
+        @BeforeEach
+        void commitInALaterTerm() {
+            cluster.replicate(noOp(1, 2), N2, N3);
+            cluster.elect(N2, 3, N2, N3);
+            cluster.replicate(noOp(2, 3), N3);
+            cluster.step(N2).commits(2).runAndSync();
+        }
+
+        @Test
+        @DisplayName("reject a commit that a later leader has reported, until its term is on the disk")
+        void commitOfALaterLeader() {
+            cluster.oracle.onStep(N1, new Input.Received(new Heartbeat(3, N2, N1, 1, 1)));
+            cluster.step(N1).term(3).role(RaftRole.FOLLOWER).commits(1).runWithoutSync();
+
+            assertViolates("D10", () -> cluster.oracle.onCommitRecordWritten(N1, firstEntry));
+        }
+
+        @Test
+        @DisplayName("accept a commit that a leader has counted itself before it stepped down")
+        void lateCommit() {
+            cluster.step(N1).term(3).role(RaftRole.FOLLOWER).commits(1).runWithoutSync();
+
+            assertThatCode(() -> cluster.oracle.onCommitRecordWritten(N1, firstEntry))
+                    .doesNotThrowAnyException();
         }
     }
 }
