@@ -12,8 +12,7 @@ import java.nio.ByteBuffer;
  * application level} that a command needs.
  *
  * <p><b>Threads.</b> Called concurrently, by proposing threads and by the leader's consensus thread, so it must be fast
- * and must not block. It must not read the replicated state, which may change before the command is applied. Proposing threads
- * validate at most {@link RaftConfig#maxPendingBytes} of commands above 16 KiB at once, and a further thread waits for its turn.
+ * and must not block. It must not read the replicated state, which may change before the command is applied.
  */
 @FunctionalInterface
 public interface CommandValidator {

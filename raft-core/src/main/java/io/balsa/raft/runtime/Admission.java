@@ -10,8 +10,8 @@ import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateDivergedException;
+import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Clock;
-import io.balsa.raft.runtime.agent.Hosting.Budgets;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.request.CommandCheck;
@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * that a local or remote proposal passes before it is queued. Runs on the caller's thread.
  */
 final class Admission {
+
+    private static final String BUDGET_EXHAUSTED = "pending commands exceed maxPendingBytes";
 
     private final NodeParts parts;
     private final Clock clock;
@@ -50,11 +52,11 @@ final class Admission {
     /** Checks the command before the node, so that no caller retries an invalid command elsewhere. */
     CompletableFuture<Applied> submit(Proposal proposal, @Nullable DeferredWakeups wakeups) {
         RunningNode current = lifecycle.running();
-        Budgets held = current != null && check.countsInValidation(proposal) ? current.replica.budgets : null;
-        if (held != null && !beginValidation(proposal, held)) {
-            String reason = check.isOversized(proposal.command())
-                    ? "other oversized commands are pending"
-                    : "the validation of other commands does not end";
+        ByteBudget held =
+                current != null && check.needsReservation(proposal) ? current.replica.budgets.pending() : null;
+        if (held != null && !check.reserveUnvalidated(proposal, held)) {
+            String reason =
+                    check.isOversized(proposal.command()) ? "other oversized commands are pending" : BUDGET_EXHAUSTED;
             return serve(node -> earlyRefusal(node.replica)
                     .map(CompletableFuture::<Applied>failedFuture)
                     .orElseGet(() -> overloaded(reason)));
@@ -64,26 +66,10 @@ final class Admission {
             unfit = check.refusalOf(proposal);
         } finally {
             if (held != null) {
-                endValidation(proposal, held);
+                held.release(proposal.sizeBytes());
             }
         }
         return unfit.isPresent() ? refuse(unfit.get()) : serve(node -> queue(node.replica, proposal, wakeups));
-    }
-
-    /** An oversized command does not wait, because the commands that have its allowance keep it until they are applied. */
-    private boolean beginValidation(Proposal proposal, Budgets budgets) {
-        return check.isOversized(proposal.command())
-                ? budgets.pending().tryReserve(proposal.sizeBytes())
-                : budgets.validating()
-                        .enter(proposal.sizeBytes(), parts.config().silenceThreshold());
-    }
-
-    private void endValidation(Proposal proposal, Budgets budgets) {
-        if (check.isOversized(proposal.command())) {
-            budgets.pending().release(proposal.sizeBytes());
-        } else {
-            budgets.validating().leave(proposal.sizeBytes());
-        }
     }
 
     private CompletableFuture<Applied> queue(
@@ -100,7 +86,7 @@ final class Admission {
             return overloaded("commands wait for longer than the client has left");
         }
         if (!check.reserve(proposal, replica.budgets.pending())) {
-            return overloaded("pending commands exceed maxPendingBytes");
+            return overloaded(BUDGET_EXHAUSTED);
         }
         replica.consensus.propose(proposal, wakeups);
         return proposal.future();

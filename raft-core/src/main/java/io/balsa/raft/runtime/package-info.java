@@ -13,8 +13,6 @@
  *   <tr><td>pending proposals</td><td>maxPendingBytes, at both nodes if forwarded</td><td>refused</td></tr>
  *   <tr><td>proposals that wait before the log or the link to the leader</td><td>count as pending proposals; maxQueueDelay</td>
  *       <td>refused</td></tr>
- *   <tr><td>commands above 16 KiB that their proposing threads validate</td><td>maxPendingBytes, apart from the pending ones</td>
- *       <td>the threads wait while validations end</td></tr>
  *   <tr><td>a leader's appended, unapplied commands</td><td>the window of {@code ApplyPace}</td><td>proposals wait before the log</td></tr>
  *   <tr><td>renewals that overtake waiting proposals</td><td>4,096</td><td>refused</td></tr>
  *   <tr><td>proposals and reads held while the leadership moves</td><td>count as pending; an election timeout or maxQueueDelay</td>

@@ -38,18 +38,19 @@ final class ValidationMemoryTest {
     private final long leader = cluster.awaitLeader();
     private final long follower = cluster.follower();
 
-    @Test
-    void anOversizedCommandThatDoesNotFitBesideOneInValidationIsRefusedUnvalidated() {
+    @ParameterizedTest
+    @ValueSource(ints = {3 << 20, LARGE_BYTES})
+    void aCommandThatDoesNotFitBesideOneInValidationIsRefusedUnvalidated(int size) {
         AtomicInteger validations = new AtomicInteger();
         List<CompletableFuture<Applied>> meanwhile = new ArrayList<>();
         cluster.validators.put(leader, command -> {
             if (validations.incrementAndGet() == 1) {
-                meanwhile.add(cluster.node(leader).propose(new byte[LARGE_BYTES]));
+                meanwhile.add(cluster.node(leader).propose(new byte[size]));
                 meanwhile.add(cluster.node(leader).propose(new byte[LARGE_BYTES + 1]));
             }
         });
 
-        var first = cluster.node(leader).propose(new byte[LARGE_BYTES]);
+        var first = cluster.node(leader).propose(new byte[size]);
 
         cluster.assertRefused(meanwhile.get(0), Reason.OVERLOADED);
         cluster.assertRefused(meanwhile.get(1), Reason.TOO_LARGE);

@@ -19,16 +19,12 @@ public interface Hosting {
     /** One group may use a host's byte limit divided by this. */
     int GROUP_SHARE = 4;
 
-    /**
-     * Limits on queued bytes: proposals, peers' messages, committed entries, and entries that wait for the disk. Also the commands in
-     * validation, the time for watches, and the oversized loads.
-     */
+    /** Limits on queued bytes: proposals, peers' messages, committed entries, and entries that wait for the disk. Also the time for watches, and the oversized loads. */
     record Budgets(
             ByteBudget pending,
             ByteBudget inbox,
             ByteBudget committed,
             ByteBudget unsynced,
-            ValidationGate validating,
             TimeBudget watches,
             LoadPermits loads) {
 
@@ -54,7 +50,6 @@ public interface Hosting {
                     ByteBudget.withOversized(config.maxInboxBytes(), threshold, twoMessages),
                     ByteBudget.withOversized(pendingBytes, threshold, pendingBytes),
                     ByteBudget.withOversized(unsyncedBytes, threshold, unsyncedBytes),
-                    new ValidationGate(pendingBytes),
                     new TimeBudget(),
                     new LoadPermits(threshold));
         }
@@ -66,7 +61,6 @@ public interface Hosting {
                     inbox.share(GROUP_SHARE),
                     committed.share(GROUP_SHARE),
                     unsynced.share(GROUP_SHARE),
-                    validating.share(GROUP_SHARE),
                     watches,
                     loads);
         }

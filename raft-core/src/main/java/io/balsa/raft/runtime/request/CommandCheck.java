@@ -82,10 +82,10 @@ public final class CommandCheck {
     }
 
     /**
-     * Whether this proposal's bytes must be counted while it is validated. Decoding takes many times a command's size, and any number of
+     * Whether this proposal must hold its bytes while it is validated. Decoding takes many times a command's size, and any number of
      * threads can propose. One above the limit is refused for good, however full the budget is.
      */
-    public boolean countsInValidation(Proposal proposal) {
+    public boolean needsReservation(Proposal proposal) {
         int size = proposal.command().length - (proposal.kind() == EntryKind.SESSION ? SessionRequest.COMMAND_AT : 0);
         return size <= maxCommandBytes
                 && (isOversized(proposal.command()) || (size > MAX_UNRESERVED_BYTES && !validators.isEmpty()));
