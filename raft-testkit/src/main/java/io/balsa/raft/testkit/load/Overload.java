@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.load;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
@@ -23,6 +24,7 @@ public final class Overload {
     private static final int EQUAL_LOAD = 8;
     private static final int HAND_OVER = 15;
     private static final int FULL_SERVICE = 3;
+    private static final int LONGEST_PREFERRED_WAIT = 500;
 
     private static final double USEFUL_SHARE = 0.8;
 
@@ -58,12 +60,32 @@ public final class Overload {
     }
 
     /** Checks the service of a group that has converged under this leader, and has neither faults nor other clients. */
-    public void checkService(Replica leader) {
+    public void checkService(Replica current) {
+        Replica leader = awaitPreferredLeader(current);
         if (draws.nextBoolean() && hasSuccessor(leader)) {
             checkSlowLeader(leader);
         } else {
             checkEqualLoad(leader);
         }
+    }
+
+    /** A leader that yields to a voter of higher priority during the load would look deposed by that load. */
+    private Replica awaitPreferredLeader(Replica current) {
+        Replica leader = current;
+        for (int waited = 0; waited < LONGEST_PREFERRED_WAIT && isOutranked(leader); waited++) {
+            group.advance(timeoutNanos);
+            leader = group.leader().orElse(leader);
+        }
+        return leader;
+    }
+
+    private boolean isOutranked(Replica leader) {
+        Membership membership = leader.node().status().membership();
+        int priority = membership.priorityOf(leader.node().identity().node());
+        return config.transferToPreferred()
+                && group.replicas().stream()
+                        .map(other -> other.node().identity().node())
+                        .anyMatch(id -> membership.isVoter(id) && membership.priorityOf(id) > priority);
     }
 
     private boolean hasSuccessor(Replica leader) {
