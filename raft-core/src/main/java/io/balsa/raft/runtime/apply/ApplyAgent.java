@@ -14,6 +14,7 @@ import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.LoadedRuns;
 import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.runtime.pacing.ApplyPace;
 import io.balsa.raft.runtime.request.ApplyFailure;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
@@ -72,6 +73,7 @@ public final class ApplyAgent extends AbstractAgent {
     private final ByteBudget pendingBytes;
     private final Probe probe;
     private final ApplyPace pace;
+    private final WorkMeter workMeter;
     private final Inbox<PendingBatch> committedBatches = new Inbox<>();
     private final Completions completions = new Completions();
     private final CallbackRequests callbackRequests;
@@ -114,6 +116,7 @@ public final class ApplyAgent extends AbstractAgent {
             ApplyPace pace) {
         super("apply");
         this.pace = pace;
+        this.workMeter = new WorkMeter(pace);
         this.home = home;
         this.replicated = state.replicated;
         this.position = state.position;
@@ -153,6 +156,10 @@ public final class ApplyAgent extends AbstractAgent {
         return pace;
     }
 
+    public WorkMeter workMeter() {
+        return workMeter;
+    }
+
     public long appliedIndex() {
         return publishedIndex;
     }
@@ -161,7 +168,7 @@ public final class ApplyAgent extends AbstractAgent {
     public void resume() {
         if (home.resume()) {
             publishedIndex = position.index();
-            pace.onApplied(publishedIndex, 0);
+            measureApplied(publishedIndex, 0);
             probe.onResumed(position.last());
             callbackRequests.end(position.index());
         }
@@ -286,7 +293,9 @@ public final class ApplyAgent extends AbstractAgent {
         if (stopped) {
             return 0; // abandoned: the state machine must not be used
         }
-        turn.begin(pace.onCycleStart(committed.commitIndex()), pace.turnNanos());
+        long startNanos = pace.onCycleStart(committed.commitIndex());
+        workMeter.onCycleStart(startNanos);
+        turn.begin(startNanos, pace.turnNanos());
         int outerLevel = ThreadLevels.set(replicated.applicationLevel());
         try {
             return cycle();
@@ -300,6 +309,7 @@ public final class ApplyAgent extends AbstractAgent {
         } finally {
             ThreadLevels.set(outerLevel);
             loads.release();
+            workMeter.onCycleEnd();
             pace.onCycleEnd();
         }
     }
@@ -378,9 +388,9 @@ public final class ApplyAgent extends AbstractAgent {
     }
 
     private int runCompletions() {
-        long workNanos = pace.interruptWork(committed.commitIndex());
+        long workNanos = workMeter.interrupt(committed.commitIndex());
         int count = completions.runAll(this::onProgress);
-        pace.resumeWork(workNanos);
+        workMeter.resume(workNanos);
         return count;
     }
 
@@ -389,7 +399,7 @@ public final class ApplyAgent extends AbstractAgent {
         if (!reads.hasReady() || (readSlice.yieldsTo(position.index(), commitIndex) && canApply())) {
             return 0;
         }
-        pace.pauseWork();
+        workMeter.pause();
         return reads.serve(position.index(), replicated.group().valueFormat(), readSlice, this::onProgress);
     }
 
@@ -426,7 +436,7 @@ public final class ApplyAgent extends AbstractAgent {
         position.jump(snapshot);
         home.onRestored();
         publishedIndex = Math.max(publishedIndex, position.index());
-        pace.onApplied(publishedIndex, 0);
+        measureApplied(publishedIndex, 0);
         probe.onSnapshot(Probe.SnapshotStage.RESTORED, snapshot);
         if (restorer.hasReplaced()) {
             snapshots.adopt(snapshot, position);
@@ -469,7 +479,7 @@ public final class ApplyAgent extends AbstractAgent {
                 break; // beyond the limit, or requested before a rebuild
             }
             apply(runs.get(i), runs.get(i).lastIndex(), limit, runs.subList(i + 1, runs.size()));
-            pace.continueWork();
+            workMeter.proceed();
             work++;
             if (turn.isOver()) {
                 loads.putBack(List.copyOf(runs.subList(i, runs.size())));
@@ -488,7 +498,7 @@ public final class ApplyAgent extends AbstractAgent {
         int work = applyQueued(commitIndex);
         for (int more = work; more > 0 && pace.sharesThread() && position.index() < commitIndex && !stopped; ) {
             turn.checkTime();
-            pace.continueWork();
+            workMeter.proceed();
             more = applyQueued(commitIndex);
         }
         return work;
@@ -664,7 +674,7 @@ public final class ApplyAgent extends AbstractAgent {
         long lastIndex = Math.max(publishedIndex, position.index());
         publishedIndex = lastIndex;
         int commands = commandsIn(runs);
-        pace.onApplied(lastIndex, commands);
+        measureApplied(lastIndex, commands);
         for (int i = 0; i < runs.size(); i++) {
             AppliedRun applied = runs.get(i);
             probe.onAllApplied(applied.run, applied.first, applied.last);
@@ -678,6 +688,12 @@ public final class ApplyAgent extends AbstractAgent {
         if (commands > 0) {
             pace.afterCallbacks();
         }
+    }
+
+    private void measureApplied(long index, int commands) {
+        long nowNanos = pace.clock().nanoTime();
+        workMeter.onApplied(nowNanos);
+        pace.onApplied(index, commands, nowNanos);
     }
 
     private static int commandsIn(List<AppliedRun> runs) {

@@ -8,7 +8,7 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Clock;
-import io.balsa.raft.runtime.apply.ApplyPace;
+import io.balsa.raft.runtime.pacing.ApplyPace;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.Proposal.Queueing;
 import io.balsa.raft.runtime.state.Quarantine;

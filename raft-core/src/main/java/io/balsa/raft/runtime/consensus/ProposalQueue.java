@@ -5,7 +5,7 @@ import io.balsa.raft.ProposalRefusedException.Reason;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.runtime.agent.Clock;
-import io.balsa.raft.runtime.apply.ApplyPace;
+import io.balsa.raft.runtime.pacing.ApplyPace;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.Proposal.Queueing;
 import java.util.ArrayDeque;

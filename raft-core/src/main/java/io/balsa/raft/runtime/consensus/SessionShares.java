@@ -1,6 +1,6 @@
 package io.balsa.raft.runtime.consensus;
 
-import io.balsa.raft.runtime.apply.ApplyPace;
+import io.balsa.raft.runtime.pacing.ApplyPace;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;

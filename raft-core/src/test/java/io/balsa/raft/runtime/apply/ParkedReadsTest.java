@@ -17,6 +17,8 @@ import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.feature.watch.WatchPace;
 import io.balsa.raft.runtime.feature.watch.WatchSlots;
 import io.balsa.raft.runtime.feature.watch.WatchedQuery;
+import io.balsa.raft.runtime.pacing.ApplyPace;
+import io.balsa.raft.runtime.pacing.LoadTrend;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.runtime.request.ReadSlots;

@@ -12,6 +12,8 @@ import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.TimeBudget;
 import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import io.balsa.raft.runtime.feature.watch.WatchPace;
+import io.balsa.raft.runtime.pacing.ApplyPace;
+import io.balsa.raft.runtime.pacing.LoadTrend;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;

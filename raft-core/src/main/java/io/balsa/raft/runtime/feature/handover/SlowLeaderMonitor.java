@@ -9,7 +9,8 @@ import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.NodeParts;
-import io.balsa.raft.runtime.apply.ApplyPace;
+import io.balsa.raft.runtime.apply.ApplyAgent;
+import io.balsa.raft.runtime.apply.WorkMeter;
 import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.consensus.Duty;
 import io.balsa.raft.runtime.consensus.LagMonitor;
@@ -17,6 +18,7 @@ import io.balsa.raft.runtime.consensus.MessageFilter;
 import io.balsa.raft.runtime.consensus.Pacer;
 import io.balsa.raft.runtime.consensus.ProposalQueue;
 import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.runtime.pacing.ApplyPace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +73,7 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
     private final RaftCore core;
     private final NodeParts parts;
     private final ApplyPace pace;
+    private final WorkMeter work;
     private final LagMonitor lag;
     private final Pacer pacer;
     private final Handover handover;
@@ -96,7 +99,7 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
     public SlowLeaderMonitor(
             RaftCore core,
             NodeParts parts,
-            ApplyPace pace,
+            ApplyAgent apply,
             LagMonitor lag,
             Pacer pacer,
             Handover handover,
@@ -104,7 +107,8 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
             long nowNanos) {
         this.core = core;
         this.parts = parts;
-        this.pace = pace;
+        pace = apply.pace();
+        work = apply.workMeter();
         this.lag = lag;
         this.pacer = pacer;
         this.handover = handover;
@@ -164,7 +168,7 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
 
     private void endPeriod(long nowNanos) {
         // The total includes an estimate of unfinished work, so it can fall after a stall.
-        long totalNanos = pace.workedNanos(core.commitIndex(), nowNanos);
+        long totalNanos = work.workedNanos(core.commitIndex(), nowNanos);
         long nanos = Math.max(0, totalNanos - workedNanos);
         long entries = pace.appliedIndex() - periodStartApplied;
         double share = (double) nanos / (nowNanos - periodStartNanos);
@@ -173,9 +177,9 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
             endPeriodAsLeader(tenure, nanos, entries, nowNanos);
         } else if (entries > 0) {
             // A transaction that spans two periods must count in the same period as its entries.
-            followerCostNanos = (double) (pace.finishedNanos() - finishedNanos) / entries;
+            followerCostNanos = (double) (work.finishedNanos() - finishedNanos) / entries;
         }
-        finishedNanos = pace.finishedNanos();
+        finishedNanos = work.finishedNanos();
         workedNanos = totalNanos;
         periodStartNanos = nowNanos;
         periodStartIndex = core.commitIndex();

@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.apply;
+package io.balsa.raft.runtime.pacing;
 
 /**
  * An estimate of what commands cost, from two means. The <em>quick</em> mean follows a slowdown at once, and one window of commands

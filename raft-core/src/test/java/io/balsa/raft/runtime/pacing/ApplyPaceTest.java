@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.apply;
+package io.balsa.raft.runtime.pacing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -104,19 +104,18 @@ class ApplyPaceTest {
     }
 
     @Test
-    void callbacksNarrowTheWindowButAreNoLoad() {
+    void callbacksNarrowTheWindow() {
         for (int i = 0; i < 100; i++) {
             pace.beforeCommands();
             nowNanos += MILLI;
             pace.afterCommands();
-            pace.onApplied(++index, 1);
+            pace.onApplied(++index, 1, nowNanos);
             nowNanos += 49 * MILLI;
             pace.afterCallbacks();
             pace.onCycleEnd();
         }
 
         assertThat(window()).isEqualTo(5);
-        assertThat(pace.workedNanos(index, nowNanos)).isEqualTo(100 * MILLI);
     }
 
     @Test
@@ -523,7 +522,7 @@ class ApplyPaceTest {
         nowNanos += commandNanos;
         pace.afterCommands();
         nowNanos += commitNanos;
-        pace.onApplied(index, commands);
+        pace.onApplied(index, commands, nowNanos);
         pace.afterCallbacks();
         pace.onCycleEnd();
     }

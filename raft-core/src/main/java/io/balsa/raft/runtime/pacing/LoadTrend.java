@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.apply;
+package io.balsa.raft.runtime.pacing;
 
 import io.balsa.raft.runtime.agent.ByteBudget;
 

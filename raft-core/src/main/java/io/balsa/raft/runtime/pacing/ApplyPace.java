@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.apply;
+package io.balsa.raft.runtime.pacing;
 
 import io.balsa.raft.runtime.agent.AtomicFields;
 import io.balsa.raft.runtime.agent.Clock;
@@ -31,9 +31,6 @@ public final class ApplyPace {
     /** A call may take this many times its fixed cost for commands. Two calls share the window. */
     private static final int WORK_PER_FIXED_COST = 2;
 
-    /** A fixed cost up to the target divided by this is no load, because larger batches would absorb it. */
-    private static final int CHEAP_CALL_DIVISOR = 10;
-
     /** A commit of up to the target divided by this may widen the window without a proof that its cost is fixed. */
     private static final int SHORT_COMMIT_DIVISOR = 8;
 
@@ -50,10 +47,6 @@ public final class ApplyPace {
     private static final VarHandle SAMPLED = AtomicFields.of(MethodHandles.lookup(), "sampledNanos", long.class);
     private static final VarHandle BACKLOG_SINCE =
             AtomicFields.of(MethodHandles.lookup(), "backlogSinceNanos", long.class);
-    private static final VarHandle WORKING_SINCE =
-            AtomicFields.of(MethodHandles.lookup(), "workingSinceNanos", long.class);
-    private static final VarHandle WORKING = AtomicFields.of(MethodHandles.lookup(), "working", boolean.class);
-    private static final VarHandle WORKED = AtomicFields.of(MethodHandles.lookup(), "workedNanos", long.class);
 
     private final Clock clock;
     private final long targetNanos;
@@ -84,9 +77,6 @@ public final class ApplyPace {
     private volatile long sampledNanos;
     private volatile long appliedIndex;
     private volatile long backlogSinceNanos; // the last commit that found everything applied, or else the last progress
-    private volatile long workingSinceNanos;
-    private volatile boolean working;
-    private volatile long workedNanos;
 
     private volatile @Nullable Runnable onProgress;
 
@@ -105,15 +95,17 @@ public final class ApplyPace {
         long nowNanos = clock.nanoTime();
         sampledNanos = nowNanos;
         backlogSinceNanos = nowNanos;
-        workingSinceNanos = nowNanos;
         turnEndedNanos = nowNanos;
         delayEndedNanos = nowNanos;
-        working = sharedTurns == null;
     }
 
     /** The time that the unapplied entries should be worth. */
     public long targetNanos() {
         return targetNanos;
+    }
+
+    public Clock clock() {
+        return clock;
     }
 
     public boolean sharesThread() {
@@ -126,7 +118,7 @@ public final class ApplyPace {
     }
 
     /** How many commands the group can apply within the target, its delays and this much more time. */
-    long affordable(long extraNanos) {
+    public long affordable(long extraNanos) {
         int least = Math.max(sharesThread() ? 1 : MIN_WINDOW, cost.probeCommands());
         long commands = (long) (windowNanos(extraNanos, cost.callNanos() + commits.meanNanos()) / cost.commandNanos());
         return Math.max(least, Math.min(commands, Math.max(trial.commands(), affordableWithCommits(extraNanos))));
@@ -159,12 +151,12 @@ public final class ApplyPace {
     }
 
     /** The cost of a call and of its transaction that does not depend on their size. */
-    private double fixedNanos() {
+    public double fixedNanos() {
         return cost.callNanos() + commits.fixedNanos();
     }
 
     /** How many entries the next transaction may hold. A backlog that one transaction committed whole could look like a stall. */
-    long transactionEntries() {
+    public long transactionEntries() {
         return probesCommits() ? 1 : backlogEntries();
     }
 
@@ -203,7 +195,7 @@ public final class ApplyPace {
     }
 
     /** Notes whether the coming call of {@code applyAll} has reached its size limit. */
-    void setCallFull(boolean full) {
+    public void setCallFull(boolean full) {
         cost.setCallFull(full);
     }
 
@@ -214,7 +206,7 @@ public final class ApplyPace {
     }
 
     /** How long a cycle may apply commands. A read may wait for several turns, so each wait should be shorter than the target. */
-    long turnNanos() {
+    public long turnNanos() {
         long nanos = sharedTurns == null ? TurnLength.FULL_NANOS : sharedTurns.nanos(targetNanos / 2.0 / waitNanos);
         // A turn cannot outgrow the window, so up to the target a commit needs no proof here.
         double commitNanos = Math.max(commits.fixedNanos(), Math.min(commits.meanNanos(), (double) targetNanos));
@@ -247,25 +239,12 @@ public final class ApplyPace {
 
     /** How long committed entries have waited without any of them being applied. */
     public long stalledNanos(long commitIndex, long nowNanos) {
-        return appliedIndex >= commitIndex ? 0 : Math.max(0, nowNanos - backlogSinceNanos);
+        return appliedIndex >= commitIndex ? 0 : backlogNanos(nowNanos);
     }
 
-    /**
-     * The total time spent on applying, for comparison with other replicas. It leaves out queries, callbacks and the wait for a shared
-     * thread, because those would follow the leadership to another node.
-     */
-    public long workedNanos(long commitIndex, long nowNanos) {
-        return workedNanos + currentWorkNanos(stalledNanos(commitIndex, nowNanos), nowNanos);
-    }
-
-    /** The part of {@link #workedNanos} that was spent on the entries up to {@link #appliedIndex}. */
-    public long finishedNanos() {
-        return workedNanos;
-    }
-
-    private long currentWorkNanos(long backlogNanos, long nowNanos) {
-        long absorbedNanos = Math.min((long) fixedNanos(), targetNanos / CHEAP_CALL_DIVISOR);
-        return working ? Math.max(0, Math.min(backlogNanos, nowNanos - workingSinceNanos) - absorbedNanos) : 0;
+    /** The time since the last progress, or since the last commit that found everything applied. */
+    public long backlogNanos(long nowNanos) {
+        return Math.max(0, nowNanos - backlogSinceNanos);
     }
 
     /** The last index that the state machine has returned from. Its future may not be complete yet. */
@@ -286,7 +265,7 @@ public final class ApplyPace {
     }
 
     /** Returns the current time. */
-    long onCycleStart(long commitIndex) {
+    public long onCycleStart(long commitIndex) {
         turnSinceNanos = clock.nanoTime();
         timesCommands = false;
         if (sharedTurns != null && appliedIndex < commitIndex) {
@@ -294,18 +273,13 @@ public final class ApplyPace {
             waitNanos = Math.max((float) nanos, waitNanos * 3 / 4); // one lucky turn does not end a crowd
             waitedNanos += nanos;
         }
-        if (!working) {
-            workSince(turnSinceNanos);
-        }
         return turnSinceNanos;
     }
 
-    void onCycleEnd() {
+    public void onCycleEnd() {
         if (sharedTurns == null) {
-            continueWork();
             return;
         }
-        pauseWork();
         turnEndedNanos = clock.nanoTime();
         if (waitNanos >= TurnLength.FULL_NANOS) { // a turn that did not wait says nothing about a crowd
             sharedTurns.add(turnEndedNanos - turnSinceNanos, targetNanos);
@@ -313,7 +287,7 @@ public final class ApplyPace {
     }
 
     /** The state machine is about to get entries. A transaction calls this for each of its runs. */
-    void beforeCommands() {
+    public void beforeCommands() {
         if (!timesCommands) {
             timesCommands = true;
             keptUp = !isWindowFull();
@@ -323,48 +297,16 @@ public final class ApplyPace {
     }
 
     /** The state machine has returned from the entries. A database commits next. Returns the time that they took. */
-    long afterCommands() {
+    public long afterCommands() {
         long sinceNanos = commandsUntilNanos;
         commandsUntilNanos = clock.nanoTime();
         return commandsUntilNanos - sinceNanos;
     }
 
-    /** The thread turns to queries, or to other groups. */
-    void pauseWork() {
-        WORKING.setRelease(this, false);
-    }
-
-    void continueWork() {
-        if (!working) {
-            resumeWork(0);
-        }
-    }
-
-    /** The thread turns to callbacks before the current sample has ended. Returns the argument for {@link #resumeWork}. */
-    long interruptWork(long commitIndex) {
-        long nowNanos = clock.nanoTime();
-        pauseWork();
-        return Math.min(stalledNanos(commitIndex, nowNanos), nowNanos - workingSinceNanos);
-    }
-
-    void resumeWork(long doneNanos) {
-        workSince(clock.nanoTime() - doneNanos);
-    }
-
-    private void workSince(long nanos) {
-        WORKING_SINCE.setRelease(this, nanos);
-        WORKING.setRelease(this, true);
-    }
-
     /** The state has reached this index, by applying this many commands. Callbacks follow. */
-    void onApplied(long index, int commands) {
-        long nowNanos = clock.nanoTime();
-        long nanos = Math.max(0, nowNanos - backlogSinceNanos);
-        long workNanos = currentWorkNanos(nanos, nowNanos);
-        pauseWork();
-        WORKED.setRelease(this, workedNanos + workNanos);
+    public void onApplied(long index, int commands, long nowNanos) {
         if (commands > 0) {
-            sample(commands, nanos, nowNanos);
+            sample(commands, backlogNanos(nowNanos), nowNanos);
         }
         timesCommands = false;
         waitedNanos = 0;
@@ -377,7 +319,7 @@ public final class ApplyPace {
     }
 
     /** The futures of the commands that {@link #onApplied} has counted are complete. */
-    void afterCallbacks() {
+    public void afterCallbacks() {
         callbackNanos = (float) (clock.nanoTime() - sampledNanos) / lastCommands;
     }
 

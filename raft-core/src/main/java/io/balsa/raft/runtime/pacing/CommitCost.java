@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.apply;
+package io.balsa.raft.runtime.pacing;
 
 /**
  * Splits the time of a database's commits into a fixed part and a part for each command (ADR 173). A commit's time counts as fixed only as

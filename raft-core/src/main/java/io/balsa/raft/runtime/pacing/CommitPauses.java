@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.apply;
+package io.balsa.raft.runtime.pacing;
 
 /**
  * Keeps room in the window for the commands that arrive while an erratic database pauses (ADR 173). A <em>pause</em> is a commit that

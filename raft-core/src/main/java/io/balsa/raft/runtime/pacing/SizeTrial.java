@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.apply;
+package io.balsa.raft.runtime.pacing;
 
 /**
  * Lets a database's transactions grow until one overruns (ADR 173). Small transactions make each command look dear if the disk is erratic,
