@@ -98,7 +98,10 @@ record GoldenStores(Path directory) {
         }
     }
 
-    /** Lists each replica's commit record, the end of its log, and the library's sections of its latest snapshot. */
+    /**
+     * Lists each replica's commit record, the end of its log, and the library's sections of its latest snapshot. The library also
+     * defines the format of tables, so their bytes are listed too.
+     */
     static List<String> describe(Path stores) throws IOException {
         List<String> lines = new ArrayList<>();
         try (StoreInspection node = StoreInspection.of(stores.resolve(SampleStores.NODE))) {
@@ -107,6 +110,11 @@ record GoldenStores(Path directory) {
         for (int group : SampleStores.GROUPS) {
             try (StoreInspection replica = StoreInspection.of(stores.resolve(SampleStores.HOST), group)) {
                 describe("group " + group, replica, lines);
+            }
+        }
+        if (Files.exists(stores.resolve(SampleStores.TABLES))) {
+            try (StoreInspection node = StoreInspection.of(stores.resolve(SampleStores.TABLES))) {
+                describe(SampleStores.TABLES, node, lines);
             }
         }
         return lines;
@@ -128,6 +136,10 @@ record GoldenStores(Path directory) {
                 for (SnapshotContent.Section section : opened.sections()) {
                     lines.add(name + " section " + section.id() + " "
                             + HexFormat.of().formatHex(section.bytes()));
+                }
+                if (name.equals(SampleStores.TABLES)) {
+                    lines.add(name + " state "
+                            + HexFormat.of().formatHex(opened.state().readAllBytes()));
                 }
             }
         }

@@ -37,7 +37,8 @@ class GoldenStoresIT {
 
         assertThat(GoldenStores.describe(rolledBack))
                 .filteredOn(line -> line.endsWith(" is sound"))
-                .hasSize(1 + SampleStores.GROUPS.size());
+                .hasSize(2 + SampleStores.GROUPS.size())
+                .contains(SampleStores.TABLES + " is sound");
     }
 
     private void record(Build release, GoldenStores golden) throws IOException {

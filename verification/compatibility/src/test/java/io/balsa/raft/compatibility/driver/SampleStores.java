@@ -31,6 +31,7 @@ import java.util.concurrent.CompletionException;
 /**
  * A node and a host whose data has what the fifth release added: commit records, snapshot trees, failed commands, hash epochs
  * with seals, and term starts. The node has a tree, and the host has a group of each {@link Database} and one with a tree.
+ * From the seventh release on, a second node has {@link SampleTables}.
  *
  * <p>The golden files hold what {@link #create} wrote and what {@link #resume} made of it, so neither may change its commands.
  */
@@ -41,6 +42,9 @@ public final class SampleStores {
 
     /** The store of the host. */
     public static final String HOST = "host";
+
+    /** The store of the node with tables. */
+    public static final String TABLES = "tables";
 
     /** The directory of the databases, which the groups can rebuild from the stores. */
     public static final String DATABASES = "databases";
@@ -103,6 +107,7 @@ public final class SampleStores {
             awaitNewEpoch(name, replica); // this one is in no snapshot
             writeRound(name, replica);
         });
+        SampleTables.create(directory.resolve(TABLES));
     }
 
     /**
@@ -125,6 +130,9 @@ public final class SampleStores {
     public void resume() throws IOException {
         runNode(config(NODE_RESULTS_VERSION, HASH_INTERVAL), this::resume);
         runHost(config(HOST_RESULTS_VERSION, HASH_INTERVAL), this::resume);
+        if (Files.exists(directory.resolve(TABLES))) {
+            SampleTables.resume(directory.resolve(TABLES));
+        }
     }
 
     private void resume(String name, RaftNode replica) throws IOException {
