@@ -11,7 +11,6 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +33,8 @@ final class OpenCommands {
     private final Map<Long, OpenCommand> open = new LinkedHashMap<>(); // inserted in sequence order
     private final NavigableSet<Long> queued = new TreeSet<>();
     private final OversizedTurns turns = new OversizedTurns();
+    private final QueueHarm harm = new QueueHarm();
+    private final Runnable onGaveUpLate = this::onCallerGaveUp;
     private long queuedBytes;
     // Counted apart, so that one such command neither fills the queue nor needs an empty one.
     private long queuedOversizedBytes;
@@ -77,26 +78,41 @@ final class OpenCommands {
         BooleanSupplier isLate = limits == null || (hasPlace && OversizedTurns.isOversized(command))
                 ? SessionQueues.NEVER_LATE
                 : limits.beginWait();
-        if (!hasPlace && !isLate.equals(SessionQueues.NEVER_LATE) && isWindowLate()) {
+        CommandFuture answer = new CommandFuture(isLate, onGaveUpLate);
+        if (!hasPlace && answer.canBeLate() && isWindowLate()) {
             heldUpSequence = nextSequence;
+            harm.onLate(open.size());
         }
         return Optional.of(
-                put(OpenCommand.first(nextSequence++, command, isQueued ? Phase.QUEUED : Phase.IN_FLIGHT, isLate)));
+                put(OpenCommand.first(nextSequence++, command, isQueued ? Phase.QUEUED : Phase.IN_FLIGHT, answer)));
     }
 
-    /** Whether new commands keep queueing behind late commands. That is not so after a single burst. */
-    synchronized boolean holdsUpArrivals() {
-        return queued.contains(heldUpSequence);
+    private synchronized void onCallerGaveUp() {
+        harm.onCallerGaveUp(open.size());
+    }
+
+    /** Whether this command is late, and new commands keep queueing behind late commands to their harm. That is not so after a single burst. */
+    synchronized boolean holdsUpArrivals(OpenCommand command) {
+        return isHarmfullyLate(command) && queued.contains(heldUpSequence);
+    }
+
+    /** Also reports a late command to the harm rule, which has no timer. */
+    private boolean isHarmfullyLate(OpenCommand command) {
+        if (!command.answer().isLate()) {
+            return false;
+        }
+        harm.onLate(open.size());
+        return harm.isHarmful();
     }
 
     /** Whether the oldest command in the window that has a time limit is late. */
     private boolean isWindowLate() {
         return open.values().stream()
                 .limit(RaftSession.MAX_UNACKNOWLEDGED)
-                .map(OpenCommand::isLate)
-                .filter(isLate -> !isLate.equals(SessionQueues.NEVER_LATE))
+                .map(OpenCommand::answer)
+                .filter(CommandFuture::canBeLate)
                 .limit(1)
-                .anyMatch(BooleanSupplier::getAsBoolean);
+                .anyMatch(CommandFuture::isLate);
     }
 
     private OpenCommand oldest() {
@@ -105,7 +121,7 @@ final class OpenCommands {
 
     /** Whether the draining thread should refuse this command. It spares later arrivals, which could otherwise keep it busy without end. */
     synchronized boolean isOverdue(OpenCommand command) {
-        return command.sequence() < firstSparedSequence && command.isLate().getAsBoolean();
+        return command.sequence() < firstSparedSequence && isHarmfullyLate(command);
     }
 
     /** Adopts the limits of the node that a request has reached, and moves the queue's bytes to that node's budget. */
@@ -116,6 +132,7 @@ final class OpenCommands {
         synchronized (this) {
             resizeShared(allQueuedBytes(), 0);
             shared = limits;
+            harm.useClock(limits.clock());
             resizeShared(0, allQueuedBytes());
         }
     }
@@ -178,7 +195,7 @@ final class OpenCommands {
         return true;
     }
 
-    /** Takes the first queued command if it can be sent now, is late, or has nothing to wait for. Otherwise ends the draining. */
+    /** Takes the first queued command if it can be sent now, is overdue, or has nothing to wait for. Otherwise ends the draining. */
     synchronized Optional<OpenCommand> dequeue() {
         for (OptionalLong next = turns.next(); next.isPresent(); next = turns.next()) {
             OpenCommand found = get(next.getAsLong());
@@ -271,7 +288,7 @@ final class OpenCommands {
     }
 
     /** No attempt of this command is under way any more, and it may be in a log. Returns the future to fail. */
-    synchronized CompletableFuture<Applied> giveUp(long sequence) {
+    synchronized CommandFuture giveUp(long sequence) {
         OpenCommand found = get(sequence);
         turns.release(sequence);
         open.put(sequence, OpenCommand.leftBehind(sequence, found.command()));
@@ -279,7 +296,7 @@ final class OpenCommands {
     }
 
     /** The outcome of this command is known. Returns the future to complete. */
-    synchronized CompletableFuture<Applied> settle(long sequence) {
+    synchronized CommandFuture settle(long sequence) {
         OpenCommand found = get(sequence);
         turns.release(sequence);
         open.remove(sequence);

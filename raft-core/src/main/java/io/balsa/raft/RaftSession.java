@@ -35,9 +35,20 @@ import java.util.function.Supplier;
  * out: {@linkplain #resolve resolve} or {@linkplain #abandon abandon} that one.
  *
  * <p>If the channel calls a node or a remote client on the same thread, two more limits apply. All sessions of that node, host or client
- * share a quarter of the heap for their queues; beyond that, each session keeps a small share. A queued command that has not started within
- * {@link RaftConfig#maxQueueDelay} is refused as {@code OVERLOADED}; the session checks that time at each proposal and each reply. While
- * new commands keep queueing, the session also stops retrying a command that the node still refuses as {@code OVERLOADED} after that time.
+ * share a quarter of the heap for their queues; beyond that, each session keeps a small share. And a command is <i>late</i> once it has
+ * waited for {@link RaftConfig#maxQueueDelay}, if that is set.
+ *
+ * <p><b>Late commands.</b> Late commands keep waiting, so that an import or a failover fails no command, until the session sees harm:
+ *
+ * <ul>
+ *   <li>a caller gives up on a late command, by completing its future in any way, such as {@code cancel} or {@code orTimeout}. A timed
+ *       {@code get}, or a timeout on a derived stage, does not complete that future; or
+ *   <li>commands are late, and the number of open commands has kept growing for ten seconds and has nearly doubled.
+ * </ul>
+ *
+ * <p>The session then refuses its late queued commands as {@code OVERLOADED}, at each proposal and each reply. While new commands keep
+ * queueing, it also stops retrying a late command that the node refuses as {@code OVERLOADED}. Both end after ten seconds without a late
+ * command.
  *
  * <p><b>Large commands.</b> Commands above 4 MiB have the queue's limit a second time, and one of them always fits. The same limit applies
  * to those in flight, because a node would refuse more. The others wait for their turn, and smaller commands overtake them.
@@ -337,8 +348,7 @@ public final class RaftSession {
             public boolean onAttemptFailed(Throwable failure, boolean mayBeApplied) {
                 drainQueue(); // in an outage, nothing else may refuse the late commands
                 // A late command's retries would keep the window from moving, and make the queued commands late too.
-                return mayBeApplied
-                        || !(isOverload(failure) && command.isLate().getAsBoolean() && commands.holdsUpArrivals());
+                return mayBeApplied || !(isOverload(failure) && commands.holdsUpArrivals(command));
             }
         };
         new SessionExchange(route, retry, request, command.mayBeApplied(), asker, command.answer()).attempt();
@@ -348,7 +358,7 @@ public final class RaftSession {
         if (!isRepeated && isOfAnotherClient(command, answer)) {
             fail(command, new SequenceReusedException(command.sequence(), Outcome.UNKNOWN));
         } else if (answer instanceof SessionAnswer.Executed executed) {
-            release(command).complete(new Applied(executed.index(), executed.term(), executed.result()));
+            release(command).succeed(new Applied(executed.index(), executed.term(), executed.result()));
         } else if (answer instanceof SessionAnswer.ResultDropped dropped) {
             fail(command, new ResultDroppedException(dropped.index(), dropped.term()));
         } else if (answer instanceof SessionAnswer.Refused refused) {
@@ -386,8 +396,7 @@ public final class RaftSession {
     /** No more attempts: the command stays open if it may be in a log, and never was in one otherwise. */
     private void giveUp(OpenCommand command, Throwable failure, boolean mayBeApplied) {
         if (mayBeApplied) {
-            commands.giveUp(command.sequence())
-                    .completeExceptionally(new UnresolvedCommandException(command.sequence(), failure));
+            commands.giveUp(command.sequence()).fail(new UnresolvedCommandException(command.sequence(), failure));
             drainQueue(); // after the callbacks, because one that resolves the command saves the queue from being
             // refused
         } else {
@@ -396,12 +405,12 @@ public final class RaftSession {
     }
 
     private void fail(OpenCommand command, Throwable failure) {
-        release(command).completeExceptionally(failure);
+        release(command).fail(failure);
     }
 
     /** Frees a command's number and returns its future. The queue moves first, because a callback may wait for a queued command. */
-    private CompletableFuture<Applied> release(OpenCommand command) {
-        CompletableFuture<Applied> answer = commands.settle(command.sequence());
+    private CommandFuture release(OpenCommand command) {
+        CommandFuture answer = commands.settle(command.sequence());
         drainQueue();
         return answer;
     }

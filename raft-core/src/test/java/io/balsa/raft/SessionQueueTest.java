@@ -6,6 +6,8 @@ import static io.balsa.raft.SessionCluster.unknown;
 import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.junit.jupiter.api.Named.named;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.async.SessionQueues;
@@ -19,17 +21,26 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("SessionQueueTest: Beyond its window, a session")
 @Timeout(60)
 class SessionQueueTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(1);
+    private static final int IMPORT_COMMANDS = 2000;
+    private static final int HARMING_COMMANDS = 2;
     private static final byte[] LARGE = new byte[10 << 20];
     private static final int LARGE_AT_ONCE =
             (int) Math.max(1, OpenCommands.MAX_QUEUED_BYTES / (LARGE.length + OpenCommands.QUEUED_OVERHEAD_BYTES));
@@ -285,7 +296,7 @@ class SessionQueueTest {
 
     @Test
     void refusesOnlyTheCommandsThatHaveWaitedBeyondMaxQueueDelay() {
-        RaftSession limited = openAt(limits(LIMIT, 1 << 20), SessionRetry.never());
+        RaftSession limited = openHarmed(SessionRetry.never());
         CompletableFuture<Applied> late = queueOne(limited);
         nowNanos += LIMIT.toNanos();
         CompletableFuture<Applied> timely = limited.propose(bytes("timely"));
@@ -296,7 +307,141 @@ class SessionQueueTest {
 
         assertOverloaded(late);
         assertThat(timely).isCompleted();
-        assertThat(cluster.ran).hasSize(MAX_UNACKNOWLEDGED + 1).doesNotContain("queued");
+        assertThat(cluster.ran)
+                .hasSize(HARMING_COMMANDS + MAX_UNACKNOWLEDGED + 1)
+                .doesNotContain("queued");
+    }
+
+    @Test
+    void keepsLateCommandsAndTheirRetriesUntilItSeesHarm() {
+        RaftSession limited = openAt(limits(LIMIT, 1 << 20), SessionRetry.times(5));
+        List<CompletableFuture<Applied>> all = new ArrayList<>(propose(limited, 2000));
+        nowNanos += Duration.ofMinutes(1).toNanos();
+        all.add(limited.propose(bytes("held up")));
+
+        inFlight.removeLast()
+                .reply()
+                .completeExceptionally(
+                        new ProposalRefusedException(ProposalRefusedException.Reason.OVERLOADED, "busy"));
+        replyToAll();
+
+        assertThat(all).allMatch(SessionQueueTest::hasSucceeded);
+    }
+
+    static Stream<Arguments> waysToGiveUp() {
+        List<Named<Consumer<CompletableFuture<?>>>> ways = List.of(
+                named("cancel", future -> future.cancel(false)),
+                named("orTimeout", future -> awaitEnd(future.orTimeout(0, TimeUnit.SECONDS))),
+                named("completeOnTimeout", future -> awaitEnd(future.completeOnTimeout(null, 0, TimeUnit.SECONDS))),
+                named("completeExceptionally", future -> future.completeExceptionally(new IllegalStateException())),
+                named("completeAsync", future -> awaitEnd(future.completeAsync(() -> null, Runnable::run))),
+                named("obtrudeValue", future -> future.obtrudeValue(null)),
+                named("obtrudeException", future -> future.obtrudeException(new IllegalStateException())));
+        return ways.stream().flatMap(way -> Stream.of(arguments(way, 1), arguments(way, MAX_UNACKNOWLEDGED)));
+    }
+
+    private static void awaitEnd(CompletableFuture<?> future) {
+        future.handle((value, failure) -> true).join();
+    }
+
+    @ParameterizedTest
+    @MethodSource("waysToGiveUp")
+    void refusesLateCommandsOnceACallerGivesUpOnALateCommand(Consumer<CompletableFuture<?>> giveUp, int position) {
+        RaftSession limited = openAt(limits(LIMIT, 1 << 20), SessionRetry.never());
+        List<CompletableFuture<Applied>> all = propose(limited, MAX_UNACKNOWLEDGED + 2);
+        nowNanos += 2 * LIMIT.toNanos();
+
+        giveUp.accept(all.get(position));
+        reply(inFlight.removeLast());
+
+        assertOverloaded(all.get(MAX_UNACKNOWLEDGED + 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, IMPORT_COMMANDS - 1})
+    void seesNoHarmInACancellationBeforeTheCommandIsLate(int position) {
+        RaftSession limited = openAt(limits(LIMIT, 1 << 20), SessionRetry.never());
+        List<CompletableFuture<Applied>> all = new ArrayList<>(propose(limited, IMPORT_COMMANDS));
+
+        all.remove(position).cancel(false);
+        nowNanos += 2 * LIMIT.toNanos();
+        replyToAll();
+
+        assertThat(all).allMatch(SessionQueueTest::hasSucceeded);
+    }
+
+    @Test
+    void seesNoHarmInItsOwnFailuresNorInACancellationAfterTheResult() {
+        RaftSession limited = openAt(limits(LIMIT, 1 << 20), SessionRetry.never());
+        List<CompletableFuture<Applied>> all = propose(limited, IMPORT_COMMANDS);
+        nowNanos += 2 * LIMIT.toNanos();
+
+        inFlight.removeLast().reply().completeExceptionally(notLeader());
+        reply(inFlight.removeLast());
+        all.get(MAX_UNACKNOWLEDGED - 2).cancel(false);
+        replyToAll();
+
+        assertThat(all.subList(MAX_UNACKNOWLEDGED, all.size())).allMatch(SessionQueueTest::hasSucceeded);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {9, 11})
+    void stopsRefusingAfterTenSecondsWithoutALateCommandOnAnyNodesClock(int seconds) {
+        RaftSession harmed = openHarmed(SessionRetry.never());
+        harmed.moveTo(channelTo(new SessionQueues(LIMIT, () -> nowNanos + Long.MAX_VALUE, 1 << 20)));
+        CompletableFuture<Applied> late = queueOne(harmed);
+
+        nowNanos += Duration.ofSeconds(seconds).toNanos();
+        replyToAll();
+
+        assertThat(hasSucceeded(late)).isEqualTo(seconds > 10);
+    }
+
+    @Test
+    void neverRefusesAnImportThatBoundsItsOpenCommands() {
+        RaftSession limited = openAt(limits(LIMIT, 1 << 24), SessionRetry.never());
+        List<CompletableFuture<Applied>> all = new ArrayList<>();
+
+        for (int second = 0; second < 120; second++) {
+            if (second % 20 < 13) {
+                all.addAll(propose(limited, 5000 - (all.size() - cluster.ran.size())));
+            }
+            serve(Duration.ofSeconds(1), 200);
+        }
+        replyToAll();
+
+        assertThat(all).allMatch(SessionQueueTest::hasSucceeded);
+    }
+
+    @Test
+    void keepsTheWaitShortUnderAnOverloadWhoseCallersNeverGiveUp() {
+        RaftSession limited = openAt(limits(LIMIT, 1 << 24), SessionRetry.never());
+        List<Long> waits = new ArrayList<>();
+
+        for (int tenth = 0; tenth < 400; tenth++) {
+            long sinceNanos = nowNanos;
+            for (CompletableFuture<Applied> answer : propose(limited, 200)) {
+                var unused = answer.thenRun(() -> {
+                    if (nowNanos > Duration.ofSeconds(15).toNanos()) {
+                        waits.add(nowNanos - sinceNanos);
+                    }
+                });
+            }
+            serve(Duration.ofMillis(100), 100);
+        }
+
+        assertThat(waits).hasSize(25_000).allMatch(nanos -> nanos < 3 * LIMIT.toNanos());
+    }
+
+    private void serve(Duration time, int commands) {
+        nowNanos += time.toNanos();
+        for (int i = 0; i < commands; i++) {
+            reply(inFlight.removeFirst());
+        }
+    }
+
+    private static boolean hasSucceeded(CompletableFuture<Applied> answer) {
+        return answer.isDone() && !answer.isCompletedExceptionally();
     }
 
     @Test
@@ -311,7 +456,7 @@ class SessionQueueTest {
 
     @Test
     void refusesALateCommandDuringAnOutage() {
-        CompletableFuture<Applied> late = queueOne(openAt(limits(LIMIT, 1 << 20), SessionRetry.times(5)));
+        CompletableFuture<Applied> late = queueOne(openHarmed(SessionRetry.times(5)));
         nowNanos += 2 * LIMIT.toNanos();
 
         inFlight.removeFirst().reply().completeExceptionally(new OutcomeUnknownException("lost"));
@@ -321,7 +466,7 @@ class SessionQueueTest {
 
     @Test
     void endsTheRetriesOfALateCommandOnlyIfItWasNeverAppliedAndOthersWait() {
-        RaftSession limited = openAt(limits(LIMIT, 1 << 20), SessionRetry.times(5));
+        RaftSession limited = openHarmed(SessionRetry.times(5));
         List<CompletableFuture<Applied>> window = propose(limited, MAX_UNACKNOWLEDGED);
         var refusal = new ProposalRefusedException(ProposalRefusedException.Reason.OVERLOADED, "busy");
         nowNanos += 2 * LIMIT.toNanos();
@@ -339,7 +484,7 @@ class SessionQueueTest {
 
     @Test
     void keepsRetryingTheLateCommandsOfOneBurst() {
-        RaftSession limited = openAt(limits(LIMIT, 1 << 20), SessionRetry.times(5));
+        RaftSession limited = openHarmed(SessionRetry.times(5));
         List<CompletableFuture<Applied>> window = propose(limited, MAX_UNACKNOWLEDGED);
         nowNanos += LIMIT.toNanos() / 10;
         var unused = limited.propose(bytes("queued"));
@@ -356,13 +501,13 @@ class SessionQueueTest {
 
     @Test
     void releasesAReplysThreadAlthoughLateCommandsKeepArriving() {
-        RaftSession limited = openAt(limits(LIMIT, 1 << 20), SessionRetry.never());
+        RaftSession limited = openHarmed(SessionRetry.never());
         propose(limited, MAX_UNACKNOWLEDGED);
         proposeLateUntilServed(limited, 100);
 
         reply(inFlight.removeLast());
 
-        assertThat(limited.nextSequence()).isEqualTo(MAX_UNACKNOWLEDGED + 3);
+        assertThat(limited.nextSequence()).isEqualTo(HARMING_COMMANDS + MAX_UNACKNOWLEDGED + 3);
         replyToAll();
         assertThat(limited.unresolved()).isEmpty();
     }
@@ -420,6 +565,16 @@ class SessionQueueTest {
         RaftSession opened = open(retry);
         opened.moveTo(channelTo(node));
         return opened;
+    }
+
+    /** An idle session whose caller has just given up on a late command. */
+    private RaftSession openHarmed(SessionRetry retry) {
+        RaftSession harmed = openAt(limits(LIMIT, 1 << 20), retry);
+        List<CompletableFuture<Applied>> first = propose(harmed, HARMING_COMMANDS);
+        nowNanos += 2 * LIMIT.toNanos();
+        first.get(1).cancel(false);
+        replyToAll();
+        return harmed;
     }
 
     private SessionChannel channelTo(SessionQueues node) {

@@ -130,7 +130,7 @@ public class OwnedFuture<T extends @Nullable Object> extends CompletableFuture<T
 
     /** The form without an executor calls this one. */
     @Override
-    public final CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
+    public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
         disown();
         return super.completeAsync(supplier, executor);
     }

@@ -62,6 +62,11 @@ public final class SessionQueues {
         }
     }
 
+    /** The owner's clock, in nanoseconds. */
+    public LongSupplier clock() {
+        return clock;
+    }
+
     /** Sets the limit for later waits. A remote client learns it from its endpoints. */
     public void setMaxDelayNanos(long nanos) {
         maxDelayNanos = nanos;
