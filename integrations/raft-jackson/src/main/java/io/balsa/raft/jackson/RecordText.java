@@ -117,8 +117,8 @@ final class RecordText {
             return Optional.empty();
         }
         try {
-            return Optional.ofNullable(
-                            scalars.<Object>treeToValue(scalars.getNodeFactory().stringNode(text), type))
+            return Optional.ofNullable(scalars.readerFor(type)
+                            .<Object>readValue(scalars.getNodeFactory().stringNode(text)))
                     .filter(value -> (value instanceof Double || value instanceof Float)
                             ? !text.equals("null")
                             : value.toString().equals(text));

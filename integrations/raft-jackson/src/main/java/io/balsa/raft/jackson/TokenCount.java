@@ -3,7 +3,7 @@ package io.balsa.raft.jackson;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.io.ByteArrayInputStream;
 import java.io.InputStreamReader;
-import java.io.Writer;
+import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.time.temporal.Temporal;
 import java.util.BitSet;
@@ -65,24 +65,28 @@ final class TokenCount {
     private final DeserializationContext context;
     private final Map<JavaType, ValueDeserializer<?>> readers = new HashMap<>();
     private final Map<JavaType, Optional<TypeDeserializer>> typeReaders = new HashMap<>();
-    private final TextHash hash = new TextHash();
+    private final TextScanner texts;
     private final BitSet seenTexts; // by hash; a collision only lowers the bound
     private long builtBytes;
     private long keptBytes;
     private long unshedBytes; // built and not kept, among the arguments of the constructors that have yet to run
     private long peakBytes;
 
-    private TokenCount(JsonParser in, int sizeBytes) {
+    private TokenCount(JsonParser in, byte[] json) {
         this.in = in;
+        texts = new TextScanner(characters(json));
         context = Shape.contextOf(in);
-        seenTexts = new BitSet(Math.max(1, sizeBytes));
+        seenTexts = new BitSet(Math.max(1, json.length));
     }
 
     static DecodedSize of(ObjectMapper mapper, JavaType type, byte[] json) {
-        try (JsonParser in =
-                mapper.createParser(new InputStreamReader(new ByteArrayInputStream(json), StandardCharsets.UTF_8))) {
-            return new TokenCount(in, json.length).count(type);
+        try (JsonParser in = mapper.createParser(characters(json))) {
+            return new TokenCount(in, json).count(type);
         }
+    }
+
+    private static Reader characters(byte[] json) {
+        return new InputStreamReader(new ByteArrayInputStream(json), StandardCharsets.UTF_8);
     }
 
     private DecodedSize count(JavaType type) {
@@ -227,19 +231,18 @@ final class TokenCount {
                 add(SMALL_OBJECT_BYTES, SMALL_OBJECT_BYTES);
             }
         } else if (type.hasRawClass(String.class) || isUntyped(type)) {
-            text(readText(), hash.value);
+            TextScanner.Text text = readText();
+            text(text.length(), text.hash());
         } else if (type.hasRawClass(byte[].class)) {
-            long bytes = ARRAY_HEADER_BYTES + readText() / 4 * 3 - 2; // Base64, with its padding
+            long bytes = ARRAY_HEADER_BYTES + readText().length() / 4 * 3 - 2; // Base64, with its padding
             add(bytes, bytes);
         } else if (type.hasRawClass(UUID.class) || type.isTypeOrSubTypeOf(Temporal.class)) {
             add(SMALL_OBJECT_BYTES, SMALL_OBJECT_BYTES);
         }
     }
 
-    /** Hashes the current string, and returns its length. */
-    private long readText() {
-        hash.value = 0;
-        return in.readString(hash);
+    private TextScanner.Text readText() {
+        return texts.stringAt(in.currentTokenLocation().getCharOffset());
     }
 
     private void text(long length, int hashCode) {
@@ -268,23 +271,5 @@ final class TokenCount {
 
     private static long aligned(long bytes) {
         return (bytes + 7) & -8;
-    }
-
-    /** Computes {@link String#hashCode} of a text that may be too long to hold. */
-    private static final class TextHash extends Writer {
-        private int value;
-
-        @Override
-        public void write(char[] text, int offset, int length) {
-            for (int i = offset; i < offset + length; i++) {
-                value = 31 * value + text[i];
-            }
-        }
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void close() {}
     }
 }

@@ -22,6 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code balsa group list}: prints one page of groups. */
 @Command(
@@ -107,11 +108,8 @@ final class GroupListCommand extends Subcommand {
     }
 
     private static JsonNode row(GroupView listed, GroupView group) {
-        return listed.current()
-                .json()
-                .deepCopy()
-                .asObject()
-                .put("twoHistories", group.split().isPresent());
+        ObjectNode row = (ObjectNode) listed.current().json().deepCopy();
+        return row.put("twoHistories", group.split().isPresent());
     }
 
     private static String line(GroupView listed, GroupView group) {

@@ -34,7 +34,7 @@ public record Replica(JsonNode json) {
 
     /** Reads the health or status report of a single node. */
     public static Replica ofNode(int group, JsonNode report) {
-        ObjectNode row = report.deepCopy().asObject();
+        ObjectNode row = (ObjectNode) report.deepCopy();
         row.put("group", group).put("host", report.path("id").asLong(0));
         row.put("membershipIndex", Survey.membershipIndex(report));
         row.put(
