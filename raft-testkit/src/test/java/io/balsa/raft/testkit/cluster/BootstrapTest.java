@@ -360,6 +360,36 @@ final class BootstrapTest {
     }
 
     @Test
+    void aFounderThatWaitsForExplicitJoiningNodesNamesTheBootstrap() {
+        startEmpty(1);
+        explicit = true;
+        startJoining(2, 3);
+
+        cluster.advance(15 * SECOND);
+
+        assertThat(node(1).health().problems())
+                .filteredOn(problem -> problem.kind() == Kind.NO_LEADER)
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.sentence())
+                        .contains("lacked the votes of", "if the cluster is new, run 'bootstrap'")
+                        .doesNotContain("down"));
+    }
+
+    @Test
+    void aNodeWithDataThatLacksVotesDoesNotAdviseABootstrap() {
+        startEmpty(1, 2, 3);
+        cluster.write("kept", 1, 2, 3);
+        cluster.killAll();
+        cluster.startIfStopped(1);
+
+        cluster.advance(15 * SECOND);
+
+        assertThat(says(1, Kind.NO_LEADER, "(down, unreachable or without data)"))
+                .isTrue();
+        assertThat(says(1, Kind.NO_LEADER, "bootstrap")).isFalse();
+    }
+
+    @Test
     void explicitJoiningNodesVoteOnlyInAnOperatorsBootstrap() {
         startEmpty(1);
         explicit = true;
