@@ -24,7 +24,12 @@ public final class Overload {
     private static final int EQUAL_LOAD = 8;
     private static final int HAND_OVER = 15;
     private static final int FULL_SERVICE = 3;
-    private static final int LONGEST_PREFERRED_WAIT = 500;
+
+    /** Three whole periods of the leader's own count, which may begin at any time, and after a backlog. */
+    private static final int PROMPT_SERVICE = 5;
+
+    /** A voter that was slow backs off for up to 480, and the leader then waits for up to 480 more (ADR 159). */
+    private static final int LONGEST_PREFERRED_WAIT = 1000;
 
     private static final double USEFUL_SHARE = 0.8;
 
@@ -52,7 +57,7 @@ public final class Overload {
         } else {
             SimulatedProcess any =
                     group.processes().get(draws.nextInt(group.processes().size()));
-            slowDown(group.leader().map(Replica::process).orElse(any));
+            group.leader().map(Replica::process).orElse(any).commandCost(drawSlowCostNanos());
         }
         Arrivals clients = startClients(draws.logUniform(timeoutNanos / 20, timeoutNanos / 4));
         faults.run();
@@ -72,7 +77,14 @@ public final class Overload {
     /** A leader that yields to a voter of higher priority during the load would look deposed by that load. */
     private Replica awaitPreferredLeader(Replica current) {
         Replica leader = current;
-        for (int waited = 0; waited < LONGEST_PREFERRED_WAIT && isOutranked(leader); waited++) {
+        for (int waited = 0; isOutranked(leader); waited++) {
+            if (waited == LONGEST_PREFERRED_WAIT) {
+                throw new Violation(
+                        "O3",
+                        "the load cannot start, because the leader on " + leader.process()
+                                + " has not yielded to a voter of higher priority within " + waited
+                                + " election timeouts");
+            }
             group.advance(timeoutNanos);
             leader = group.leader().orElse(leader);
         }
@@ -97,9 +109,16 @@ public final class Overload {
                                 .isVoter(other.node().identity().node()));
     }
 
+    /** The leader first serves promptly. A leader that is slow as soon as it has replaced a slow leader rightly stays (ADR 123). */
     private void checkSlowLeader(Replica leader) {
         slowDownAll(draws.nextInt(2) * timeoutNanos / 200);
-        Arrivals clients = startClients(slowDown(leader.process()) / draws.between(3, 6));
+        long costNanos = drawSlowCostNanos();
+        Arrivals clients = startClients(costNanos / draws.between(3, 6));
+        group.advance(PROMPT_SERVICE * timeoutNanos);
+        if (!leader.node().status().isLeader()) {
+            throw new Violation("O2", "the leader on " + leader.process() + " was deposed before it became slow");
+        }
+        leader.process().commandCost(costNanos);
         group.advance(HAND_OVER * timeoutNanos);
         Period period = clients.measure(FULL_SERVICE);
         group.advance(Arrivals.DEADLINE_TIMEOUTS * timeoutNanos);
@@ -143,11 +162,8 @@ public final class Overload {
         coverage.count(Counter.LOADS_SHED);
     }
 
-    /** Returns the time per command. */
-    private long slowDown(SimulatedProcess process) {
-        long costNanos = draws.logUniform(timeoutNanos / 5, timeoutNanos / 2);
-        process.commandCost(costNanos);
-        return costNanos;
+    private long drawSlowCostNanos() {
+        return draws.logUniform(timeoutNanos / 5, timeoutNanos / 2);
     }
 
     private void slowDownAll(long costNanos) {
