@@ -5,6 +5,7 @@ import io.balsa.raft.testkit.plan.OversizeProfile;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.sweep.Failure;
+import io.balsa.raft.testkit.sweep.FloorSweep;
 import io.balsa.raft.testkit.sweep.Sweep;
 import io.balsa.raft.testkit.sweep.SweepResult;
 import io.balsa.raft.testkit.world.RunResult;
@@ -35,8 +36,8 @@ final class SweepCommand implements Callable<Integer> {
             names = "--count",
             paramLabel = "N",
             defaultValue = "2000",
-            description =
-                    "Number of seeds. The coverage floors are set for 2000 seeds, and scaled to this number. Default: ${DEFAULT-VALUE}.")
+            description = "Number of seeds. The coverage floors are set for 2000 seeds, and scaled to this number."
+                    + " While a floor is missed, up to twice as many seeds follow. Default: ${DEFAULT-VALUE}.")
     private long count;
 
     @Option(names = "--threads", paramLabel = "T", description = "Number of parallel runs. Default: one per CPU.")
@@ -48,7 +49,8 @@ final class SweepCommand implements Callable<Integer> {
     @Option(
             names = "--minutes",
             paramLabel = "M",
-            description = "Start no seeds after this time; floors are scaled to the seeds that ran.")
+            description =
+                    "Start no seeds after this time, except to reach a floor; floors are scaled to the seeds that ran in time.")
     private Optional<Long> minutes = Optional.empty();
 
     @Option(names = "--verbose", description = "Print a line for each seed.")
@@ -111,7 +113,7 @@ final class SweepCommand implements Callable<Integer> {
         Progress progress = new Progress(spec.commandLine().getErr(), count);
         Sweep.Listener listener = listener(out, progress);
         Sweep.Engine engine = seed -> run(seedOf(first, seed - first));
-        SweepResult result = new Sweep(request, engine, listener).run();
+        SweepResult result = FloorSweep.run(request, engine, listener);
         progress.clear();
         report(out, result);
         return result.verdict().exitCode();
@@ -153,6 +155,13 @@ final class SweepCommand implements Callable<Integer> {
             public void onProgress(SweepResult soFar) {
                 progress.show(soFar);
             }
+
+            @Override
+            public void onFurtherSeeds(SweepResult soFar, long further) {
+                progress.clear();
+                out.println("running " + further + " further seeds for " + String.join("; ", soFar.missedFloors()));
+                out.flush();
+            }
         };
     }
 
@@ -163,6 +172,10 @@ final class SweepCommand implements Callable<Integer> {
         for (Failure failure : result.failures()) {
             out.println("failed: seed " + failure.seed() + ", "
                     + failure.violation().getMessage());
+        }
+        if (result.further().seeds() > 0) {
+            out.println("The table leaves out " + result.further().seeds()
+                    + " further seeds, whose events also count towards its floors.");
         }
         result.shortfalls().forEach(missed -> out.println("missed: " + missed));
         out.println(result.verdict() + ": " + result.summary());

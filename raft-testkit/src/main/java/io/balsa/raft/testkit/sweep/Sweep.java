@@ -37,6 +37,9 @@ public final class Sweep {
 
         /** Called with the totals so far, a few times a second, on the thread that started the sweep. */
         default void onProgress(SweepResult soFar) {}
+
+        /** Called before a {@link FloorSweep} runs this many further seeds. */
+        default void onFurtherSeeds(SweepResult soFar, long count) {}
     }
 
     /**

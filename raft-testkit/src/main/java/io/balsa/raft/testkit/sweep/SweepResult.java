@@ -2,11 +2,13 @@ package io.balsa.raft.testkit.sweep;
 
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.coverage.Floor;
 import io.balsa.raft.testkit.coverage.Mark;
 import io.balsa.raft.testkit.coverage.OversizeCounter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * The result of a sweep. Apart from the wall and CPU times, it depends only on the seeds.
@@ -17,9 +19,19 @@ import java.util.Locale;
  * @param failures the failures, in seed order
  * @param wallNanos the elapsed time
  * @param cpuNanos the CPU time of the sweep's threads
+ * @param further what further seeds added. Of the other components, only the failures include those seeds
  */
 public record SweepResult(
-        long seeds, Volume volume, Coverage coverage, List<Failure> failures, long wallNanos, long cpuNanos) {
+        long seeds,
+        Volume volume,
+        Coverage coverage,
+        List<Failure> failures,
+        long wallNanos,
+        long cpuNanos,
+        Further further) {
+
+    /** The seeds that a {@link FloorSweep} ran behind the requested ones, and their events. */
+    public record Further(long seeds, Coverage coverage) {}
 
     /**
      * Totals over all runs.
@@ -49,6 +61,12 @@ public record SweepResult(
      */
     public static final double MIN_OPERATIONS_PER_SECOND = 20;
 
+    /** A result without further seeds. */
+    public SweepResult(
+            long seeds, Volume volume, Coverage coverage, List<Failure> failures, long wallNanos, long cpuNanos) {
+        this(seeds, volume, coverage, failures, wallNanos, cpuNanos, new Further(0, new Coverage()));
+    }
+
     private static double perSecond(long amount, long nanos) {
         return nanos == 0 ? 0 : 1e9 * (double) amount / (double) nanos;
     }
@@ -60,47 +78,79 @@ public record SweepResult(
         return shortfalls().isEmpty() ? Verdict.PASSED : Verdict.LOW_COVERAGE;
     }
 
-    /** Describes the coverage floors that were missed. */
+    /** Describes the coverage floors that were missed, and the other bounds. */
     public List<String> shortfalls() {
-        List<String> shortfalls = new ArrayList<>();
+        List<String> shortfalls = new ArrayList<>(missedFloors());
         if (seeds == 0) {
             shortfalls.add("seeds: none was run");
         }
-        for (OversizeCounter counter : OversizeCounter.values()) {
-            if (coverage.of(counter) < coverage.floorOf(counter)) {
-                shortfalls.add(counter.label() + ": " + coverage.of(counter) + ", but should be at least "
-                        + coverage.floorOf(counter));
-            }
-        }
-        if (seeds > 0
-                && coverage.of(OversizeCounter.RUNS) == seeds) { // the other floors are set for the usual mix of seeds
+        if (isOversizedOnly() || coverage.ownFloors().isEmpty()) {
             coverage.missing(seeds).stream()
                     .filter(missed -> missed.counter().isCeiling())
                     .forEach(missed -> shortfalls.add(missed.toString()));
-            return shortfalls;
         }
-        if (!coverage.ownFloors().isEmpty()) {
-            coverage.ownFloors().forEach((floor, count) -> {
-                if (count < floor.floorFor(seeds)) {
-                    shortfalls.add(floor.label() + ": " + count + ", but should be at least " + floor.floorFor(seeds));
-                }
-            });
-            return shortfalls;
-        }
-        coverage.missing(seeds).forEach(missed -> shortfalls.add(missed.toString()));
-        if (seeds >= MIN_SEEDS_FOR_MARKS) {
-            for (Mark mark : coverage.unseenMarks()) {
-                shortfalls.add(mark.label() + ": never seen");
-            }
-            if (volume.operationsPerSecond() < MIN_OPERATIONS_PER_SECOND) {
-                shortfalls.add(String.format(
-                        Locale.ROOT,
-                        "client operations per simulated second: %.1f, but should be at least %.0f",
-                        volume.operationsPerSecond(),
-                        MIN_OPERATIONS_PER_SECOND));
-            }
+        if (isUsualMix() && seeds >= MIN_SEEDS_FOR_MARKS && volume.operationsPerSecond() < MIN_OPERATIONS_PER_SECOND) {
+            shortfalls.add(String.format(
+                    Locale.ROOT,
+                    "client operations per simulated second: %.1f, but should be at least %.0f",
+                    volume.operationsPerSecond(),
+                    MIN_OPERATIONS_PER_SECOND));
         }
         return shortfalls;
+    }
+
+    /** The shortfalls that further seeds can end. The requested seeds set the floors, and the events of all seeds count. */
+    public List<String> missedFloors() {
+        Coverage all = sum(coverage, further.coverage);
+        List<String> missed = new ArrayList<>();
+        for (OversizeCounter counter : OversizeCounter.values()) {
+            addIfMissed(missed, counter, all.of(counter), coverage.floorOf(counter));
+        }
+        if (isUsualMix()) {
+            all.missing(seeds).stream()
+                    .filter(shortfall -> !shortfall.counter().isCeiling())
+                    .forEach(shortfall -> missed.add(shortfall.toString()));
+            if (seeds >= MIN_SEEDS_FOR_MARKS) {
+                all.unseenMarks().forEach(mark -> missed.add(mark.label() + ": never seen"));
+            }
+        } else if (!isOversizedOnly()) {
+            all.ownFloors().forEach((floor, count) -> addIfMissed(missed, floor, count, floor.floorFor(seeds)));
+        }
+        return missed;
+    }
+
+    private static void addIfMissed(List<String> missed, Floor floor, long count, long required) {
+        if (count < required) {
+            missed.add(floor.label() + ": " + count + ", but should be at least " + required);
+        }
+    }
+
+    private boolean isOversizedOnly() {
+        return seeds > 0 && coverage.of(OversizeCounter.RUNS) == seeds;
+    }
+
+    /** Whether the floors of {@link Counter} apply. */
+    private boolean isUsualMix() {
+        return !isOversizedOnly() && coverage.ownFloors().isEmpty();
+    }
+
+    /** Adds the failures and the events of a sweep over further seeds. */
+    SweepResult withFurther(SweepResult more) {
+        return new SweepResult(
+                seeds,
+                volume,
+                coverage,
+                Stream.concat(failures.stream(), more.failures.stream()).toList(),
+                wallNanos,
+                cpuNanos,
+                new Further(further.seeds + more.seeds, sum(further.coverage, more.coverage)));
+    }
+
+    private static Coverage sum(Coverage one, Coverage other) {
+        Coverage sum = new Coverage();
+        sum.add(one);
+        sum.add(other);
+        return sum;
     }
 
     /** Simulated seconds per second of elapsed time. */

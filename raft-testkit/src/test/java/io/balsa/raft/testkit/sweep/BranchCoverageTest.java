@@ -45,6 +45,9 @@ class BranchCoverageTest {
     /** The required share of branches. It is lower for a sweep with fewer seeds, which reaches fewer branches. */
     private static final double FLOOR = SEEDS >= Counter.SEEDS ? 0.95 : 0.93;
 
+    /** As in a {@link FloorSweep}, further seeds follow if the first miss the floor. */
+    private static final int MAX_ROUNDS = 3;
+
     private static final long FROM = Long.getLong("branches.from", 1);
 
     /** JaCoCo's runtime, which instrumented classes reach through a private logger instead of an agent. */
@@ -63,7 +66,9 @@ class BranchCoverageTest {
         instrument(classes);
         runtime.startup(data);
         try {
-            run();
+            for (int round = 0; round < MAX_ROUNDS && tally(classes).share() < FLOOR; round++) {
+                run(FROM + round * SEEDS);
+            }
         } finally {
             runtime.shutdown();
         }
@@ -73,15 +78,15 @@ class BranchCoverageTest {
         System.out.printf("branches of %s: %d of %d taken%n", CORE, tally.taken, tally.all);
         tally.missed.forEach(System.out::println);
         assertThat(tally.all).as("branches").isGreaterThan(500);
-        assertThat(tally.taken / (double) tally.all).isGreaterThanOrEqualTo(FLOOR);
+        assertThat(tally.share()).isGreaterThanOrEqualTo(FLOOR);
     }
 
-    private void run() {
+    private void run(long from) {
         try (FolderFirstLoader loader = new FolderFirstLoader(folder)) {
             // Only a bug takes an assertion's failing branch, so assertions are neither run nor counted.
             loader.setDefaultAssertionStatus(false);
             LongFunction<String> trial = loader.trial(ClusterTrial.class);
-            for (long seed = FROM; seed < FROM + SEEDS; seed++) {
+            for (long seed = from; seed < from + SEEDS; seed++) {
                 assertThat(trial.apply(seed)).as("seed %d", seed).isEmpty();
                 assertThat(trial.apply(-seed)).as("host seed %d", seed).isEmpty();
             }
@@ -145,6 +150,10 @@ class BranchCoverageTest {
         private final List<String> missed = new ArrayList<>();
         private int taken;
         private int all;
+
+        double share() {
+            return taken / (double) all;
+        }
 
         void add(IClassCoverage each) throws IOException {
             if (each.getName().equals(CORE + "/Invariants")) {

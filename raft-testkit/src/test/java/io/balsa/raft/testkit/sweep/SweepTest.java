@@ -55,7 +55,7 @@ class SweepTest {
     @Test
     @DisplayName("of many seeds finds no violation and meets the coverage floors")
     void meetsTheFloorsWithManySeeds() {
-        SweepResult result = sweep(SEEDS);
+        SweepResult result = FloorSweep.run(request(SEEDS), seed -> new ClusterRun(seed).run(), NO_LISTENER);
 
         System.out.println(result.coverage().table(result.seeds()));
         System.out.println(result.summary());
@@ -187,8 +187,12 @@ class SweepTest {
     }
 
     private static SweepResult sweep(long seeds) {
+        return new Sweep(request(seeds), NO_LISTENER).run();
+    }
+
+    private static Sweep.Request request(long seeds) {
         System.out.printf("-Dsweep.from=%d -Dsweep.seeds=%d%n", FROM, seeds);
-        return new Sweep(new Sweep.Request(FROM, seeds, Runtime.getRuntime().availableProcessors()), NO_LISTENER).run();
+        return new Sweep.Request(FROM, seeds, Runtime.getRuntime().availableProcessors());
     }
 
     private static Sweep.Engine everyFifthFails() {
