@@ -2,10 +2,11 @@ package io.balsa.raft.jackson;
 
 import io.balsa.raft.typed.Codec;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Turns encoded bytes into the text that Jackson parses. */
+/** Turns encoded bytes into the text that Jackson parses, and what Jackson quotes of them into text for messages. */
 final class JsonText {
 
     private static final char REPLACEMENT_CHARACTER = 0xFFFD;
@@ -13,7 +14,19 @@ final class JsonText {
     private static final Pattern ESCAPED_BACKSLASH_OR_SURROGATE =
             Pattern.compile("\\\\(?:\\\\|u(D[89A-F][0-9A-F]{2}))");
 
+    /** Control characters, line breaks, unpaired surrogates, and the bidirectional marks that reorder a line. */
+    private static final Pattern UNPRINTABLE =
+            Pattern.compile("[\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}]");
+
     private JsonText() {}
+
+    /** Escapes what could forge a log line. A second call changes nothing. */
+    static String printable(String message) {
+        return UNPRINTABLE
+                .matcher(message)
+                .replaceAll(match ->
+                        "\\\\u" + HexFormat.of().toHexDigits(match.group().charAt(0)));
+    }
 
     /** Throws {@link IllegalArgumentException} if the bytes are not UTF-8. */
     static String of(byte[] bytes) {

@@ -2,12 +2,15 @@ package io.balsa.raft.jackson;
 
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
+import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -107,6 +110,7 @@ final class RoundTrip {
     private final IdentityHashMap<Object, Object> copies = new IdentityHashMap<>();
     private final Map<Class<?>, List<BeanPropertyWriter>> properties = new HashMap<>();
     private int depth;
+    private boolean ignoresOrder; // within members that are alike but for the order of a list that may have been a set
     private Surroundings surroundings = Surroundings.WHOLE;
 
     private RoundTrip(Comparison comparison, SerializationContext context) {
@@ -165,7 +169,8 @@ final class RoundTrip {
     private boolean isSameDocument(Object value, Object copy) {
         return isSameAsJson(List.of(value), List.of(copy))
                 || mapper.<JsonNode>valueToTree(List.of(value))
-                        .equals(RoundTrip::compareLeaves, mapper.valueToTree(List.of(copy)));
+                        .equals(RoundTrip::compareLeaves, mapper.valueToTree(List.of(copy)))
+                || Pairing.areAlike(mapper, value, copy, ignoresOrder);
     }
 
     /** @param map the entries of {@code whole} that were written */
@@ -174,6 +179,7 @@ final class RoundTrip {
             return;
         }
         Surroundings outer = enterContainer(whole);
+        List<Map.Entry<?, ?>> unfound = new ArrayList<>();
         Iterator<? extends Map.Entry<?, ?>> inOrder = copy.entrySet().iterator(); // usually saves the lookups
         for (Map.Entry<?, ?> entry : map.entrySet()) {
             Map.Entry<?, ?> next = inOrder.next();
@@ -182,9 +188,8 @@ final class RoundTrip {
                 compare(entry.getValue(), next.getValue());
             } else if (contains(copy.keySet(), key)) {
                 compare(entry.getValue(), copy.get(key));
-            } else if (likeness == Likeness.MESSAGE && next.getKey() instanceof String && !(key instanceof String)) {
-                warn("has a key that " + change(key, next.getKey()));
-                compare(entry.getValue(), next.getValue());
+            } else if (likeness == Likeness.MESSAGE && !(key instanceof String)) {
+                unfound.add(new SimpleImmutableEntry<>(key, entry.getValue()));
             } else if (key instanceof String
                     || (key instanceof Number && key.getClass().isInstance(next.getKey()))) {
                 differs(lostKey(key));
@@ -192,9 +197,45 @@ final class RoundTrip {
                 throw difference(lostKey(key));
             }
         }
+        if (!unfound.isEmpty()) {
+            compareUnfound(unfound, map, copy);
+        }
         compareEqualElements(map.keySet(), copy.keySet());
         surroundings = outer;
         depth--;
+    }
+
+    /** A message keeps its data if an untyped key comes back as text, or a key without {@code equals} as its copy. */
+    private void compareUnfound(List<Map.Entry<?, ?>> unfound, Map<?, ?> map, Map<?, ?> copy) {
+        Set<@Nullable Object> keys = new HashSet<>(map.keySet());
+        List<? extends Map.Entry<?, ?>> others = copy.entrySet().stream()
+                .filter(entry -> !keys.contains(entry.getKey()))
+                .toList();
+        Object key = unfound.get(0).getKey();
+        if (others.size() != unfound.size()) {
+            throw difference(lostKey(key));
+        }
+        if (others.stream().allMatch(entry -> entry.getKey() instanceof String)) {
+            warn("has a key that " + change(key, others.get(0).getKey()));
+            comparePairs(
+                    unfound.stream().map(Map.Entry::getValue).toList(),
+                    others.stream().map(Map.Entry::getValue).toList());
+            return;
+        }
+        for (Map.Entry<?, ?> entry : unfound) {
+            if (!IdentityHashes.areInAny(Collections.singleton(entry.getKey()))) {
+                throw difference(lostKey(entry.getKey()));
+            }
+        }
+        warn(lostKey(key));
+        comparePairs(asLists(unfound), asLists(others));
+    }
+
+    /** As part of an entry, a key would be written as text, which may not tell it from others. */
+    private static List<?> asLists(List<? extends Map.Entry<?, ?>> entries) {
+        return entries.stream()
+                .map(entry -> Arrays.asList(entry.getKey(), entry.getValue()))
+                .toList();
     }
 
     private static String lostKey(@Nullable Object key) {
@@ -208,15 +249,37 @@ final class RoundTrip {
             return;
         }
         Surroundings outer = enterContainer(whole);
-        if (!(copy instanceof Set || copy instanceof PriorityQueue)) {
+        if (!(whole instanceof Set || Pairing.isUnordered(copy) || ignoresOrder)) {
             compareInOrder(elements, copy);
-        } else if (copy instanceof Set && elements.stream().allMatch(element -> contains(copy, element))) {
+        } else if (copy instanceof Set ? containsAll(copy, elements) : areEqualAsSets(elements, copy)) {
             compareEqualElements(elements, copy);
         } else {
-            compareInOrder(byJson(elements), byJson(copy)); // the elements may lack an equals method
+            comparePairs(elements, copy); // the elements may lack an equals method
         }
         surroundings = outer;
         depth--;
+    }
+
+    private static boolean containsAll(Collection<?> copy, Collection<?> elements) {
+        return elements.stream().allMatch(element -> contains(copy, element));
+    }
+
+    /** Spares strings and numbers the pairing. A list's own {@code contains} would take quadratic time. */
+    private static boolean areEqualAsSets(Collection<?> elements, Collection<?> copy) {
+        if (!elements.stream().allMatch(element -> element instanceof String || element instanceof Number)) {
+            return false;
+        }
+        Set<@Nullable Object> left = new HashSet<>(copy);
+        return elements.stream().allMatch(left::remove);
+    }
+
+    private void comparePairs(Collection<?> elements, Collection<?> copy) {
+        boolean outer = ignoresOrder;
+        for (Pairing.Pair pair : Pairing.of(mapper, elements, copy, outer || Mappers.isCanonical(context))) {
+            ignoresOrder = outer || pair.isAmbiguous();
+            compare(pair.value(), pair.copy());
+        }
+        ignoresOrder = outer;
     }
 
     /** Returns the surroundings of the container itself. */
@@ -321,7 +384,10 @@ final class RoundTrip {
         }
         List<BeanPropertyWriter> written =
                 properties.computeIfAbsent(value.getClass(), type -> propertiesOf(context, type));
-        if (written.isEmpty() && !value.equals(copy) && !isSameAsJson(value, copy)) {
+        if (written.isEmpty()
+                && !value.equals(copy)
+                && !isSameAsJson(value, copy)
+                && !Pairing.areAlike(mapper, value, copy, ignoresOrder)) {
             differs(change(value, copy));
         }
         Surroundings outer = surroundings;
@@ -396,26 +462,6 @@ final class RoundTrip {
         } catch (NumberFormatException e) { // not finite
             return false;
         }
-    }
-
-    /** Pairs the elements of unordered collections. */
-    private List<Object> byJson(Collection<?> elements) {
-        return SortedSets.byText(
-                elements, element -> unordered(mapper.valueToTree(element)) + mapper.writeValueAsString(element));
-    }
-
-    /** A text that ignores the order of nested sets, which the copy need not keep. */
-    private static String unordered(JsonNode json) {
-        if (json.isObject()) {
-            return json.propertyStream()
-                    .map(entry -> entry.getKey() + ":" + unordered(entry.getValue()))
-                    .sorted()
-                    .toList()
-                    .toString();
-        }
-        return json.isArray()
-                ? json.valueStream().map(RoundTrip::unordered).sorted().toList().toString()
-                : json.toString();
     }
 
     private void warn(String what) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.runtime.state.ValueFormat;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.StateTable;
@@ -11,7 +12,9 @@ import io.balsa.raft.typed.TypedStateMachine;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.time.ZonedDateTime;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +79,56 @@ class TableRowsTest {
         machine.putInCommand(2, value);
 
         assertThat(machine.saved()).isNotEmpty();
+    }
+
+    record Team(Collection<String> members) {}
+
+    @Test
+    void aSetThatComesBackAsASortedListIsNoLoss() throws IOException {
+        var machine = new Rows<>(JacksonCodec.canonical(Team.class));
+
+        machine.putInCommand(1, new Team(new LinkedHashSet<>(List.of("bob", "alice", "carol"))));
+
+        assertThat(machine.saved()).isNotEmpty();
+    }
+
+    /** A key that cannot be read from its text. */
+    static final class Code {
+        final String text;
+
+        Code(String text) {
+            if (text.startsWith("#")) {
+                throw new IllegalArgumentException("bad code " + text);
+            }
+            this.text = text;
+        }
+
+        @Override
+        public String toString() {
+            return "#" + text;
+        }
+    }
+
+    record Counts(Map<Code, Long> counts) {}
+
+    @Test
+    void aRefusalEscapesTheKeyThatItQuotes() {
+        var machine = new Rows<>(JacksonCodec.of(Counts.class));
+        Counts forged = new Counts(Map.of(new Code("x\nERROR forged\u2028"), 1L));
+
+        assertThatThrownBy(() -> machine.rows.put(1L, forged))
+                .hasMessageContaining("x\\u000aERROR forged\\u2028")
+                .hasMessageNotContaining("\n");
+    }
+
+    @Test
+    void aCommandSeesTheMessageOfEarlierReleases() {
+        Codec<Team> codec = JacksonCodec.canonical(Team.class);
+        byte[] unknownField = "{\"a\\nb\":1}".getBytes(StandardCharsets.UTF_8);
+
+        assertThatThrownBy(() -> Scopes.within(5, ValueFormat.STABLE, () -> codec.decode(unknownField)))
+                .hasMessageContaining("a\nb");
+        assertThatThrownBy(() -> codec.decode(unknownField)).hasMessageContaining("a\\u000ab");
     }
 
     private static final class Rows<V> extends TypedStateMachine<Long, Long, Long, Long> {
