@@ -25,7 +25,12 @@ import java.util.zip.CheckedInputStream;
  *
  * @param state the levels and history in the snapshot; empty if a later release wrote them in a form that this one cannot read
  */
-record GroupFile(ExportedSnapshot header, Optional<GroupState> state) {
+public record GroupFile(ExportedSnapshot header, Optional<GroupState> state) {
+
+    /** The group's file in a backup of all groups. */
+    public static Path in(Path directory, int group) {
+        return directory.resolve(BackupDirectory.fileName(group));
+    }
 
     /** Reads the start of a file that was verified before. */
     static GroupFile read(Path file) throws IOException {
@@ -47,7 +52,7 @@ record GroupFile(ExportedSnapshot header, Optional<GroupState> state) {
      *
      * @param name the Raft cluster that it must come from; empty for any
      */
-    static SnapshotInfo verify(Path file, String name) throws IOException {
+    public static SnapshotInfo verify(Path file, String name) throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
             ExportedSnapshot header = ExportedSnapshot.read(in);
             CRC32C checksum = new CRC32C();
@@ -68,7 +73,7 @@ record GroupFile(ExportedSnapshot header, Optional<GroupState> state) {
     }
 
     /** Opens the file after its header. */
-    static InputStream openContents(Path file) throws IOException {
+    public static InputStream openContents(Path file) throws IOException {
         InputStream in = new BufferedInputStream(Files.newInputStream(file));
         try {
             ExportedSnapshot.read(in);

@@ -59,6 +59,11 @@ public final class Printer {
         out.println(line.substring(valueAt));
     }
 
+    /** Whether the text is printed without escapes. */
+    public static boolean isPrintable(String text) {
+        return ShellText.escapedJson(text).equals(text);
+    }
+
     public void flush() {
         out.flush();
     }

@@ -36,18 +36,23 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa log snapshot}: offline snapshot export and import. */
+/** {@code balsa log snapshot}: offline snapshot export, import and inspection. */
 @Command(
         name = "snapshot",
-        description = "Exports a snapshot from a store, or creates a store from one.",
-        subcommands = {LogSnapshotCommand.Export.class, LogSnapshotCommand.Import.class})
+        description = "Exports a snapshot from a store, creates a store from one, or shows its tables.",
+        subcommands = {
+            LogSnapshotCommand.Export.class,
+            LogSnapshotCommand.Import.class,
+            TableCommands.Tables.class,
+            TableCommands.Rows.class
+        })
 final class LogSnapshotCommand extends Subcommand {
 
     private static final int PIECE_BYTES = 256 * 1024;
 
     @Override
     public Integer call() {
-        throw usageError("a command is missing: export or import");
+        throw usageError("a command is missing: export, import, tables or rows");
     }
 
     private static Map<String, @Nullable Object> json(String cluster, SnapshotInfo info) {
@@ -62,6 +67,17 @@ final class LogSnapshotCommand extends Subcommand {
     private static String sentence(SnapshotInfo info) {
         return "snapshot up to index " + info.index() + " of term "
                 + info.last().term() + ", " + info.sizeBytes() + " bytes";
+    }
+
+    /** The snapshot at this index, or else the newest. */
+    static LogPosition choose(StoreInspection store, @Nullable Long index) throws CommandFailure {
+        return store.snapshots().stream()
+                .filter(last -> index == null || last.index() == index)
+                .findFirst()
+                .orElseThrow(() -> new CommandFailure("the store has no such snapshot; available: "
+                        + store.snapshots().stream()
+                                .map(last -> "index " + last.index())
+                                .toList()));
     }
 
     /** {@code balsa log snapshot export}. */
@@ -85,17 +101,9 @@ final class LogSnapshotCommand extends Subcommand {
             if (Files.exists(file)) {
                 throw new CommandFailure(ExitCode.USAGE, "the file " + file + " already exists");
             }
-            Optional<LogPosition> wanted = store.snapshots().stream()
-                    .filter(last -> index == null || last.index() == index)
-                    .findFirst();
-            if (wanted.isEmpty()) {
-                throw new CommandFailure("the store has no such snapshot; available: "
-                        + store.snapshots().stream()
-                                .map(last -> "index " + last.index())
-                                .toList());
-            }
+            LogPosition wanted = choose(store, index);
             String cluster = store.identity().cluster();
-            try (SnapshotSource source = store.openSnapshot(wanted.get())) {
+            try (SnapshotSource source = store.openSnapshot(wanted)) {
                 save(new ExportedSnapshot(cluster, source.info()), source);
                 Map<String, @Nullable Object> json = json(cluster, source.info());
                 json.put("lastIndex", warnOfMissingWrites(store, source.info()).orElse(null));
@@ -171,7 +179,7 @@ final class LogSnapshotCommand extends Subcommand {
         }
     }
 
-    private static String reasonOf(IOException e) {
+    static String reasonOf(IOException e) {
         return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
     }
 

@@ -264,7 +264,7 @@ class LogCommandTest {
                 "verify --data DIR                             | there is no store in",
                 "dump --data DIR/store --from 3 --to 2         | got 3 and 2",
                 "dump --data DIR/store --from 0                | expected 1 <= --from",
-                "snapshot                                      | export or import",
+                "snapshot                                      | export, import, tables or rows",
                 "snapshot export --data DIR/store DIR/store    | already",
                 "snapshot import --data DIR/x --id 1 DIR/none  | there is no file",
                 "snapshot import --data DIR/store/lock --id 1 DIR/store/lock | is not a directory",
