@@ -9,6 +9,7 @@ import io.balsa.raft.metrics.RaftMetrics;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.request.ApplyFailure;
 import io.balsa.raft.runtime.request.Diagnosable;
+import io.balsa.raft.runtime.request.StalledCommand;
 import io.balsa.raft.runtime.telemetry.CommandLimit;
 import io.balsa.raft.runtime.telemetry.Durations;
 import io.balsa.raft.runtime.telemetry.Measured;
@@ -105,6 +106,18 @@ record NodeReports(NodeParts parts, SupportedLevels levels, NodeLifecycle lifecy
                 .started()
                 .filter(node -> lifecycle.hasFailed())
                 .flatMap(node -> node.replica.replicated.failures().fatal());
+    }
+
+    @Override
+    public Optional<StalledCommand> stalledCommand() {
+        return lifecycle.started().filter(node -> !lifecycle.hasStopped()).flatMap(node -> {
+            long nanos = node.replica.watchdog.applyStallNanos();
+            return node.replica
+                    .replicated
+                    .failures()
+                    .running(nanos)
+                    .filter(command -> nanos > 0 && node.replica.watchdog.applyStallNanos() >= nanos);
+        });
     }
 
     @Override

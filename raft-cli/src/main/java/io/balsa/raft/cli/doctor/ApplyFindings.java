@@ -11,20 +11,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The findings about state machines that threw, and about the setting that skips a command. */
+/** The findings about state machines that threw or are stuck, and about the setting that skips a command. */
 record ApplyFindings(Census census, boolean hosted) {
 
     private static final int MAX_NOTES = 10;
 
-    /**
-     * One setting covers every group that may skip its command, so that hosts restart once. The parameters are those of
-     * {@link FailedEntry#otherRemedy}.
-     */
+    /** The parameters are those of {@link FailedEntry#otherRemedy}. */
     Optional<Diagnosis> failure(Set<Long> stoppedBefore, Set<String> neverApplied) {
+        return diagnose(Finding.APPLY_FAILED, FailedEntry::hasThrown, stoppedBefore, neverApplied);
+    }
+
+    /** Like {@link #failure}, for a command that does not end. */
+    Optional<Diagnosis> stuck(Set<String> neverApplied) {
+        return diagnose(Finding.APPLY_STUCK, entry -> !entry.hasThrown(), Set.of(), neverApplied);
+    }
+
+    /** One setting covers every group that may skip its command, so that hosts restart once. */
+    private Optional<Diagnosis> diagnose(
+            Finding finding, Predicate<FailedEntry> kind, Set<Long> stoppedBefore, Set<String> neverApplied) {
         List<FailedEntry> failures = census.groups().stream()
                 .flatMap(group -> FailedEntry.in(group).stream())
+                .filter(kind)
                 .toList();
         if (failures.isEmpty()) {
             return Optional.empty();
@@ -34,10 +44,11 @@ record ApplyFindings(Census census, boolean hosted) {
                 .toList();
         FailedEntry shown = (skippable.isEmpty() ? failures : skippable).get(0);
         return Optional.of(new Diagnosis(
-                Finding.APPLY_FAILED,
+                finding,
                 prefix(shown.group()) + shown.describe() + ". "
                         + shown.otherRemedy(stoppedBefore, neverApplied)
-                                .map(remedy -> remedy + (hosted ? " ('group restart' starts one replica)" : ""))
+                                .map(remedy -> remedy
+                                        + (hosted && !shown.isRunning() ? " ('group restart' starts one replica)" : ""))
                                 .orElseGet(() -> skipAdvice(skippable))
                         + (failures.size() > 1 ? " (" + failures.size() + " groups are affected)" : "")));
     }
@@ -54,10 +65,16 @@ record ApplyFindings(Census census, boolean hosted) {
                 .forEach(entry -> byIndex.put(entry.substring(0, entry.lastIndexOf(':') + 1), entry));
         Set<Long> survivors = new TreeSet<>();
         failures.forEach(failure -> survivors.addAll(failure.survivors()));
-        return "No member has applied the command. Unless the cause is a fault of the machines, skip it: start every"
-                + " member" + (survivors.isEmpty() ? "" : ", beginning with " + survivors + ",")
+        boolean isRunning = failures.stream().anyMatch(FailedEntry::isRunning);
+        return "No member has applied the command. "
+                + (isRunning
+                        ? "If it is only slow, wait: once a member has finished it, it must not be skipped. If the stack in"
+                                + " a server's log shows that it cannot end, skip it: restart"
+                        : "Unless the cause is a fault of the machines, skip it: start")
+                + " every member" + (survivors.isEmpty() ? "" : ", beginning with " + survivors + ",")
                 + " with BALSA_SKIP_COMMAND=" + String.join(",", byIndex.values())
-                + " and keep that until doctor says that it can go";
+                + " and keep that until doctor says that it can go"
+                + (isRunning ? "; see 'A command that never ends' in docs/operating/application.md" : "");
     }
 
     /** Says of each skipped command whether it still needs the setting. */

@@ -70,7 +70,9 @@ public final class Doctor {
         /** Every server works, and some run with the setting that skips a command. */
         COMMAND_SKIPPED(33),
         /** A leader has contradicted a server's committed entries, so an operator must choose a side. */
-        CONTRADICTED(34);
+        CONTRADICTED(34),
+        /** Servers have been inside one command for a minute, and none has applied it. */
+        APPLY_STUCK(18);
 
         private final int exitCode;
 
@@ -84,7 +86,11 @@ public final class Doctor {
 
         /** Every name under which a release has reported this finding, the current one first. */
         List<String> names() {
-            return this == APPLY_FAILED ? List.of(name(), SERVER_DOWN.name()) : List.of(name());
+            return switch (this) {
+                case APPLY_FAILED -> List.of(name(), SERVER_DOWN.name());
+                case APPLY_STUCK -> List.of(name(), LAGGING.name());
+                default -> List.of(name());
+            };
         }
     }
 
@@ -159,6 +165,7 @@ public final class Doctor {
                 .or(groups::missingReplica)
                 .or(this::wrongAddress)
                 .or(this::brokenLinks)
+                .or(() -> apply.stuck(neverApplied))
                 .or(groups::repair)
                 .or(this::behind)
                 .or(hosts.isEmpty() ? this::lag : () -> ownProblem("PEER_LAGS", Finding.LAGGING, "check that host"))

@@ -46,7 +46,7 @@ import tools.jackson.databind.JsonNode;
             "15:a disk is full",
             "16:a disk is stalled",
             "17:a state machine has diverged",
-            "18:a server has not caught up",
+            "18:a server has not caught up, or a command does not end",
             "19:a server is down, or its state machine threw",
             "20:no leader is elected",
             "21:not every voter was asked",
@@ -98,8 +98,8 @@ public final class DoctorCommand extends Subcommand {
             names = "--never-applied",
             paramLabel = "HISTORY:INDEX",
             description =
-                    "Confirm, from the servers' logs, that no earlier process applied the command at which they stop."
-                            + " Takes a list.")
+                    "Confirm, from the servers' logs, that no earlier process applied the command at which they stop"
+                            + " or stall. Takes a list.")
     private @Nullable String neverApplied;
 
     private record Examination(

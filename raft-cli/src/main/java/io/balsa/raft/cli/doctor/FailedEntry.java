@@ -10,7 +10,8 @@ import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The earliest entry, or range of entries, at which a group's state machines threw, and what an operator can do about it.
+ * The earliest entry, or range of entries, at which a group's state machines threw or have been stuck for a minute, and what an
+ * operator can do about it.
  *
  * <p>A member that applied the command may have acknowledged it, and skipping it would then lose a write. So every member, learners
  * included, must show that it has not applied the command, in this process or an earlier one, and that it is not about to.
@@ -19,19 +20,43 @@ import tools.jackson.databind.JsonNode;
  */
 record FailedEntry(GroupView group, Replica witness) {
 
+    private static final long STUCK_SECONDS = 60;
+
+    /** A command that some member has applied is not stuck: the other members are slow, or have a fault of their own. */
     static Optional<FailedEntry> in(GroupView group) {
+        return earliest(group, FailedEntry::threw)
+                .or(() -> earliest(group, FailedEntry::isStuck)
+                        .filter(entry -> entry.applied().isEmpty()));
+    }
+
+    private static Optional<FailedEntry> earliest(GroupView group, Predicate<Replica> wanted) {
         return group.replicas().values().stream()
-                .filter(replica ->
-                        !group.isOutsider(replica) && failureOf(replica).isObject())
+                .filter(replica -> !group.isOutsider(replica) && wanted.test(replica))
                 .map(replica -> new FailedEntry(group, replica))
                 .min(Comparator.comparingLong(FailedEntry::last).thenComparingLong(FailedEntry::first));
     }
 
+    /** Whether a state machine threw here. Otherwise the command is still running. */
+    boolean hasThrown() {
+        return threw(witness);
+    }
+
     String describe() {
-        return "the state machine threw at "
-                + (first() == last() ? "index " + last() : "an index from " + first() + " to " + last())
-                + " on nodes " + ids(this::stoppedHere) + ": "
-                + failureOf(witness).path("cause").asString("");
+        String index = first() == last() ? "index " + last() : "an index from " + first() + " to " + last();
+        List<Long> stuck = ids(this::stuckHere);
+        if (hasThrown()) {
+            return "the state machine threw at " + index + " on nodes " + ids(this::threwHere) + ": "
+                    + failureOf(witness).path("cause").asString("")
+                    + (stuck.isEmpty() ? "" : "; nodes " + stuck + " have been inside it for over a minute");
+        }
+        List<Long> unlocated = ids(this::stallsUnlocated);
+        return "nodes " + stuck + " have been inside the command at " + index + " for over a minute"
+                + (unlocated.isEmpty() ? "" : ", and nodes " + unlocated + " have stalled without applying it");
+    }
+
+    /** Whether some member still runs the command, and might finish it. */
+    boolean isRunning() {
+        return !ids(this::stuckHere).isEmpty();
     }
 
     /**
@@ -41,7 +66,7 @@ record FailedEntry(GroupView group, Replica witness) {
      * @param neverApplied the entries, as {@code HISTORY:INDEX}, that the operator knows no earlier process to have applied
      */
     Optional<String> otherRemedy(Set<Long> stoppedBefore, Set<String> neverApplied) {
-        List<Long> applied = ids(replica -> hasPassed(replica) && !skips(replica));
+        List<Long> applied = applied();
         if (!applied.isEmpty()) {
             return Optional.of("Nodes " + applied + " have applied it, so do not skip it: deploy the build of node "
                     + applied.get(0)
@@ -66,7 +91,11 @@ record FailedEntry(GroupView group, Replica witness) {
 
     /** The members that would try the command as soon as a leader is elected. */
     List<Long> survivors() {
-        return ids(replica -> !group.isOutsider(replica) && !replica.isStopped() && !skips(replica));
+        return ids(replica -> !group.isOutsider(replica) && canGoOn(replica) && !skips(replica));
+    }
+
+    private List<Long> applied() {
+        return ids(replica -> hasPassed(replica) && !skips(replica));
     }
 
     private Optional<String> unseenMembers() {
@@ -84,18 +113,33 @@ record FailedEntry(GroupView group, Replica witness) {
         List<Long> voters = group.current().voters();
         List<Long> electors =
                 ids(replica -> voters.contains(replica.host()) && !replica.isStopped() && !replica.cannotVote());
-        boolean moves = 2 * electors.size() > voters.size()
-                || !ids(this::approaches).isEmpty()
-                || !stoppedBefore.containsAll(ids(this::stoppedHere));
+        boolean moves =
+                (2 * electors.size() > voters.size() && !ids(this::canGoOn).isEmpty())
+                        || !ids(this::approaches).isEmpty()
+                        || !stoppedBefore.containsAll(ids(this::threwHere));
         return moves
-                ? Optional.of("Other members may still apply it: run doctor again in a few seconds")
+                ? Optional.of("Other members may still apply it: run doctor again in "
+                        + (isRunning() ? "a minute" : "a few seconds"))
                 : Optional.empty();
     }
 
     private boolean approaches(Replica replica) {
-        return !replica.isStopped()
+        return canGoOn(replica)
                 && !replica.hasProblem("DIVERGED")
                 && (replica.leaderId().isPresent() || replica.commitIndex() >= first());
+    }
+
+    private boolean canGoOn(Replica replica) {
+        return !replica.isStopped() && !stuckHere(replica) && !stallsUnlocated(replica);
+    }
+
+    /** An earlier release lacks the field for a stalled command, but its applied index shows that no client has a result. */
+    private boolean stallsUnlocated(Replica replica) {
+        return isRunning()
+                && !replica.json().has("stalledCommand")
+                && replica.hasProblem("STALLED")
+                && replica.appliedIndex() < first()
+                && replica.commitIndex() >= last();
     }
 
     private Optional<String> range() {
@@ -107,8 +151,9 @@ record FailedEntry(GroupView group, Replica witness) {
         long to = failures.stream().mapToLong(FailedEntry::last).max().orElseThrow();
         return from == to
                 ? Optional.empty()
-                : Optional.of("To find the command, start the stopped servers with BALSA_APPLY_SINGLY=" + from + ":"
-                        + to + " and run doctor again");
+                : Optional.of(
+                        "To find the command, " + (isRunning() ? "restart every member" : "start the stopped servers")
+                                + " with BALSA_APPLY_SINGLY=" + from + ":" + to + " and run doctor again");
     }
 
     private Optional<String> unskippable() {
@@ -141,7 +186,7 @@ record FailedEntry(GroupView group, Replica witness) {
     }
 
     private static boolean maySkip(Replica replica) {
-        return failureOf(replica).path("skippable").asBoolean(false);
+        return isStuck(replica) || failureOf(replica).path("skippable").asBoolean(false);
     }
 
     private Optional<String> earlierProcesses(Set<String> neverApplied) {
@@ -152,7 +197,8 @@ record FailedEntry(GroupView group, Replica witness) {
         }
         return Optional.of((unsure.isEmpty() ? "A former member" : "An earlier process of nodes " + unsure)
                 + " may have applied and acknowledged it. If the build has changed since the command was proposed,"
-                + " deploy the previous build. If the servers' logs show that every attempt to apply it has failed, run"
+                + " deploy the previous build. If the servers' logs show that every attempt to apply it has "
+                + (isRunning() ? "stalled" : "failed") + ", run"
                 + " doctor again with --never-applied " + name());
     }
 
@@ -165,13 +211,31 @@ record FailedEntry(GroupView group, Replica witness) {
                         || replica.json().path("replayHorizon").asLong(Long.MAX_VALUE) >= first();
     }
 
-    /** A replica that stopped at a later entry may not have published its applied index. */
+    /**
+     * A replica that stopped at a later entry may not have published its applied index. A replica that rebuilds its database may be
+     * stuck in a command that it has applied before.
+     */
     private boolean hasPassed(Replica replica) {
-        return failureOf(replica).isObject() ? !stoppedHere(replica) : replica.appliedIndex() >= last();
+        if (isStuck(replica) && replica.appliedIndex() >= last()) {
+            return true;
+        }
+        return failureOf(replica).isObject()
+                ? failureOf(replica).path("firstIndex").asLong() > last()
+                : replica.appliedIndex() >= last();
     }
 
     private boolean stoppedHere(Replica replica) {
-        return failureOf(replica).path("firstIndex").asLong(Long.MAX_VALUE) <= last();
+        return threwHere(replica) || stuckHere(replica);
+    }
+
+    private boolean threwHere(Replica replica) {
+        return threw(replica) && !hasPassed(replica);
+    }
+
+    private boolean stuckHere(Replica replica) {
+        return isStuck(replica)
+                && !hasPassed(replica)
+                && failureOf(replica).path("lastIndex").asLong() >= first();
     }
 
     /** A setting that the witness shares does not explain a failure in a range. */
@@ -206,7 +270,16 @@ record FailedEntry(GroupView group, Replica witness) {
         return failureOf(witness).path("lastIndex").asLong();
     }
 
+    private static boolean threw(Replica replica) {
+        return replica.json().path("applyFailure").isObject();
+    }
+
+    private static boolean isStuck(Replica replica) {
+        return !threw(replica)
+                && replica.json().path("stalledCommand").path("seconds").asLong(0) >= STUCK_SECONDS;
+    }
+
     private static JsonNode failureOf(Replica replica) {
-        return replica.json().path("applyFailure");
+        return replica.json().path(isStuck(replica) ? "stalledCommand" : "applyFailure");
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The doctor's advice when the command at index 10 throws. Servers 1 and 2 vote, and server 3 is a learner. */
+/** The doctor's advice when the command at index 10 throws or never ends. Servers 1 and 2 vote, and server 3 is a learner. */
 class ApplyFindingsTest {
 
     private static final String SKIP = "BALSA_SKIP_COMMAND=";
@@ -174,6 +174,94 @@ class ApplyFindingsTest {
                         .notes()
                         .toString())
                 .contains("index 10 can go");
+    }
+
+    @Test
+    void offersTheSettingOnceEveryMemberHasBeenStuckForAMinute() {
+        assertThat(stuckAdvice(stuck(1, 60), stuck(2, 61), stuck(3, 900).put("skipSetting", "g:4:1")))
+                .contains("nodes [1, 2, 3] have been inside the command at index 10", "If it is only slow, wait")
+                .contains("restart every member with " + SKIP + "g:4:1,h:10:2 ");
+    }
+
+    @Test
+    void leavesASlowCommandAlone() {
+        ObjectNode applied = running(3).put("appliedIndex", 10);
+
+        assertThat(List.of(
+                        findings(stuck(1, 59), stuck(2, 59), stuck(3, 59)),
+                        findings(stuck(1, 60), stuck(2, 60), applied),
+                        findings(stuck(1, 60), stuck(2, 60), stuck(3, 60).put("appliedIndex", 10)),
+                        findings(stuck(1, 60), stuck(2, 60), stuckIn(running(3), 11, 11, 60))))
+                .allSatisfy(findings -> assertThat(findings.stuck(Set.of())).isEmpty());
+    }
+
+    @Test
+    void waitsForAMemberThatIsNotStuckYet() {
+        assertThat(List.of(
+                        stuck(3, 59),
+                        stuck(3, 0).putNull("stalledCommand"),
+                        running(3),
+                        running(3).put("commitIndex", 10)))
+                .allSatisfy(third -> assertThat(stuckAdvice(stuck(1, 60), stuck(2, 60), third))
+                        .contains("index 10", "may still apply")
+                        .doesNotContain(SKIP));
+        assertThat(stuckAdvice(stuck(1, 60), stuck(2, 60))).contains("[3] do not report");
+    }
+
+    @Test
+    void needsTheOperatorsWordAboutACommandThatIsStuckInAReplay() {
+        ObjectNode replaying = stuck(3, 60);
+        replaying.withObjectProperty("stalledCommand").put("replayed", true);
+        ApplyFindings findings = findings(stuck(1, 60), stuck(2, 60), replaying);
+
+        assertThat(findings.stuck(Set.of()).orElseThrow().sentence())
+                .contains("has stalled", "--never-applied h:10")
+                .doesNotContain(SKIP);
+        assertThat(findings.stuck(Set.of("h:10")).orElseThrow().sentence()).contains(SKIP + "h:10:2 ");
+    }
+
+    @Test
+    void countsAStalledMemberOfAnEarlierRelease() {
+        ObjectNode earlier = stuck(3, 0).without("stalledCommand");
+
+        assertThat(stuckAdvice(stuck(1, 60), stuck(2, 60), earlier))
+                .contains("nodes [3] have stalled without applying it", SKIP + "h:10:2 ");
+        assertThat(stuckAdvice(stuck(1, 60), stuck(2, 60), earlier.put("replayHorizon", 10)))
+                .doesNotContain(SKIP);
+    }
+
+    @Test
+    void keepsOfferingTheSettingWhileMembersRestart() {
+        assertThat(stuckAdvice(skipping(running(1)).put("appliedIndex", 12), stuck(2, 70), stuck(3, 70)))
+                .contains(SKIP + "h:10:2 ");
+    }
+
+    @Test
+    void narrowsAStuckBatchFirst() {
+        assertThat(stuckAdvice(stuck(1, 60), stuck(2, 60), stuckIn(running(3), 8, 12, 60)))
+                .contains("restart every member with BALSA_APPLY_SINGLY=8:12 ");
+    }
+
+    @Test
+    void offersTheSettingIfTheLoopHasExhaustedOneMembersHeap() {
+        assertThat(advice(stopped(1), stuck(2, 60), stuck(3, 60)))
+                .contains("on nodes [1]: boom; nodes [2, 3] have been inside it", SKIP + "h:10:2 ");
+    }
+
+    private static String stuckAdvice(ObjectNode... rows) {
+        return findings(rows).stuck(Set.of()).orElseThrow().sentence();
+    }
+
+    private static ObjectNode stuck(long id, long seconds) {
+        return stuckIn(running(id), 10, 10, seconds);
+    }
+
+    private static ObjectNode stuckIn(ObjectNode row, long first, long last, long seconds) {
+        current(row).put("commitIndex", 12).put("leaderId", 1);
+        row.putArray("problemKinds").add("STALLED");
+        ObjectNode command = row.putObject("stalledCommand").put("history", "h").put("seconds", seconds);
+        command.put("firstIndex", first).put("lastIndex", last).put("term", 2).put("replayed", false);
+        return row;
     }
 
     private static String adviceWith(ObjectNode third) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -46,17 +47,21 @@ public final class Watchdog {
             AbstractAgent load,
             AbstractAgent snapshots,
             BooleanSupplier restoring,
-            BooleanSupplier rebuilding) {
+            BooleanSupplier rebuilding,
+            Supplier<Optional<String>> applyLocation) {
         this.rebuilding = rebuilding;
         this.restoring = restoring;
         this.parts = parts;
         this.clock = clock;
-        this.apply = new Watched(apply, "the state machine, a query or a callback");
-        this.load = new Watched(load, "a read from the storage");
+        this.apply = new Watched(apply, "the state machine, a query or a callback", applyLocation);
+        this.load = new Watched(load, "a read from the storage", Optional::empty);
         reported = List.of(
                 this.apply,
                 this.load,
-                new Watched(snapshots, "a snapshot writer, the trial of a migration, an export or the storage"));
+                new Watched(
+                        snapshots,
+                        "a snapshot writer, the trial of a migration, an export or the storage",
+                        Optional::empty));
         thresholdNanos = Math.max(
                 parts.config().silenceThreshold().toNanos(),
                 parts.config().electionTimeout().toNanos());
@@ -127,6 +132,12 @@ public final class Watchdog {
         return apply.isStalled(clock.nanoTime());
     }
 
+    /** For how long the apply thread has made no progress; 0 below the threshold. */
+    public long applyStallNanos() {
+        long nanos = apply.busyNanos(clock.nanoTime());
+        return nanos >= thresholdNanos ? nanos : 0;
+    }
+
     public boolean isLoadThreadStalled() {
         return load.isStalled(clock.nanoTime());
     }
@@ -159,11 +170,13 @@ public final class Watchdog {
     private final class Watched {
         private final AbstractAgent agent;
         private final String suspects;
+        private final Supplier<Optional<String>> location;
         private volatile Sample first = Sample.IDLE; // at the busy agent's current position
         private volatile boolean stalled; // at the last look
 
-        Watched(AbstractAgent agent, String suspects) {
+        Watched(AbstractAgent agent, String suspects, Supplier<Optional<String>> location) {
             this.agent = agent;
+            this.location = location;
             this.suspects = suspects;
         }
 
@@ -184,7 +197,8 @@ public final class Watchdog {
         }
 
         String sentence(long nowNanos) {
-            return describe(agent.name(), busyNanos(nowNanos), suspects);
+            return describe(agent.name(), busyNanos(nowNanos), suspects)
+                    + location.get().map(clause -> "; " + clause).orElse("");
         }
 
         void report(long nowNanos) {

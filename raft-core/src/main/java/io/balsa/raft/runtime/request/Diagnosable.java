@@ -10,6 +10,9 @@ public interface Diagnosable {
     /** Empty unless the state machine has stopped the node. */
     Optional<ApplyFailure> applyFailure();
 
+    /** Empty unless the apply thread of the running node has stalled inside a command. */
+    Optional<StalledCommand> stalledCommand();
+
     /** The indexes that this node is set to skip in its history, in ascending order. */
     List<Long> skippedIndexes();
 

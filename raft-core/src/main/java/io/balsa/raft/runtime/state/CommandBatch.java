@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The argument of {@code applyAll}: a list view of consecutive runs of commands. Reading further into it counts as progress, and
- * its {@link #forEach} records the index at which the action throws.
+ * its {@link #forEach} records the index at which the action throws or stalls.
  */
 final class CommandBatch extends AbstractList<Command> implements RandomAccess {
     private final List<RunSlice> slices;
@@ -59,9 +59,11 @@ final class CommandBatch extends AbstractList<Command> implements RandomAccess {
 
     @Override
     public void forEach(Consumer<? super Command> action) {
+        long term = slices.get(0).run().term();
         for (RunSlice slice : slices) {
             for (long index = slice.first(); index <= slice.last(); index++) {
                 currentIndex = index;
+                onRunning(index, index, term);
                 if (failures.at(index) == null) {
                     accept(action, new Command(slice.run(), index, time));
                 }
@@ -69,6 +71,14 @@ final class CommandBatch extends AbstractList<Command> implements RandomAccess {
             }
         }
         currentIndex = 0;
+        onRunning(slices.get(0).first(), slices.get(slices.size() - 1).last(), term);
+    }
+
+    /** Another thread may still read the list after {@code applyAll} has returned. */
+    private void onRunning(long first, long last, long term) {
+        if (applyThread.equals(Thread.currentThread())) {
+            failures.onRunning(first, last, term);
+        }
     }
 
     private void accept(Consumer<? super Command> action, Command command) {

@@ -8,22 +8,27 @@ import io.balsa.raft.RaftHealth;
 import io.balsa.raft.identity.History;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.request.ApplyFailure;
+import io.balsa.raft.runtime.request.StalledCommand;
 import io.balsa.raft.session.SessionTable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the state machine's exceptions: those that fail one command, and the one that stops the node (ADR 126). Apply thread only,
- * unless noted.
+ * Tracks the state machine's exceptions: those that fail one command, and the one that stops the node (ADR 126). It also knows the
+ * running command, which may never end. Apply thread only, unless noted.
  */
 public final class Failures {
 
     private static final int SKIPPED = 0;
 
+    private final AtomicLong runningFirst = new AtomicLong(); // 0 outside commands; publishes the next two
+    private long runningLast;
+    private long runningTerm;
     private PoisonSettings settings = PoisonSettings.NONE;
     private long recoveredIndex;
     private @Nullable Map<Long, CommandFailedException> unreported; // by index; at most the commands of one transaction
@@ -63,6 +68,31 @@ public final class Failures {
 
     private History namedHistory() {
         return history.exists() ? history : standIn;
+    }
+
+    /** The state machine is about to run these commands. It needs no clock and no fence, so it suits every command. */
+    void onRunning(long first, long last, long term) {
+        runningLast = last;
+        runningTerm = term;
+        runningFirst.setRelease(first);
+    }
+
+    void onReturned() {
+        runningFirst.setRelease(0);
+    }
+
+    /** The running commands. Called by any thread, which must then check that the apply thread has not moved for these nanoseconds. */
+    public Optional<StalledCommand> running(long nanos) {
+        long first = runningFirst.getAcquire();
+        return first == 0
+                ? Optional.empty()
+                : Optional.of(new StalledCommand(
+                        namedHistory().toString(), first, runningLast, runningTerm, first <= recoveredIndex, nanos));
+    }
+
+    /** The running commands, as a clause for messages. Called by any thread, once the apply thread has stalled. */
+    public Optional<String> runningLocation() {
+        return running(0).map(StalledCommand::location);
     }
 
     static CommandFailedException skipped() {

@@ -11,6 +11,7 @@ import io.balsa.raft.metrics.Latencies;
 import io.balsa.raft.metrics.RaftMetrics;
 import io.balsa.raft.runtime.request.ApplyFailure;
 import io.balsa.raft.runtime.request.Diagnosable;
+import io.balsa.raft.runtime.request.StalledCommand;
 import io.balsa.raft.runtime.request.WrappedCalls;
 import io.balsa.raft.runtime.telemetry.QueueGauges;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -91,8 +92,8 @@ public final class StatusJson {
     }
 
     /** The fields from which {@code balsa doctor} decides whether a command may be skipped, and whether a rollback or an upgrade can follow. */
-    public static Map<String, Object> applyFacts(RaftNode node) {
-        Map<String, Object> json = new LinkedHashMap<>();
+    public static Map<String, @Nullable Object> applyFacts(RaftNode node) {
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
         WrappedCalls.unwrap(node, Diagnosable.class).ifPresent(facts -> {
             json.put("firstLogIndex", facts.firstLogIndex());
             json.put("replayHorizon", facts.replayHorizon());
@@ -101,8 +102,14 @@ public final class StatusJson {
                 json.put("rollbackEnd", facts.rollbackEnd());
             }
             facts.applyFailure().ifPresent(failure -> json.put("applyFailure", applyFailure(failure)));
+            // The null distinguishes this release from those that do not report a stalled command.
+            json.put(
+                    "stalledCommand",
+                    facts.stalledCommand().map(StatusJson::stalledCommand).orElse(null));
             // A host's setting covers all its groups, so only the affected ones repeat it.
-            if (json.containsKey("applyFailure") || !facts.skippedIndexes().isEmpty()) {
+            if (json.containsKey("applyFailure")
+                    || json.get("stalledCommand") != null
+                    || !facts.skippedIndexes().isEmpty()) {
                 json.put("skipSetting", facts.skipSetting());
                 json.put("skippedIndexes", facts.skippedIndexes());
             }
@@ -119,6 +126,17 @@ public final class StatusJson {
         json.put("skippable", failure.skippable());
         json.put("replayed", failure.replayed());
         json.put("cause", failure.cause().toString());
+        return json;
+    }
+
+    private static Map<String, Object> stalledCommand(StalledCommand command) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("history", command.history());
+        json.put("firstIndex", command.firstIndex());
+        json.put("lastIndex", command.lastIndex());
+        json.put("term", command.term());
+        json.put("replayed", command.replayed());
+        json.put("seconds", TimeUnit.NANOSECONDS.toSeconds(command.nanos()));
         return json;
     }
 
