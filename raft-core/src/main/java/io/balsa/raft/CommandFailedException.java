@@ -3,8 +3,9 @@ package io.balsa.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fails one command while the cluster goes on. A state machine throws it from {@link StateMachine#apply} after it has undone the
- * command's changes, and only for a failure that every replica has. The proposer gets a {@link ProposalRefusedException} with the
+ * Fails one command while the cluster goes on. A state machine throws it from {@link StateMachine#apply}, and only for a
+ * failure that every replica has. The library undoes the command's writes to SQLite and, from library level 6, to tables and RocksDB. The
+ * state machine must undo any other change first. The proposer gets a {@link ProposalRefusedException} with the
  * reason {@link ProposalRefusedException.Reason#INVALID}, and this exception as its cause. A proposer in another
  * process gets a copy with the code and the message.
  *

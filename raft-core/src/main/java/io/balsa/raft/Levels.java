@@ -5,13 +5,13 @@ package io.balsa.raft;
  *
  * @param library the library's level: 1 is the baseline, 2 enforces the history id on every message, 3 binds
  *     sessions to their history, reclaims the results of idle ones, and provides log time, 4 revises the rules of
- *     the SQLite adapter, and 5 lets commands fail and results change
+ *     the SQLite adapter, 5 lets commands fail and results change, and 6 undoes a failed command's writes to tables and RocksDB
  * @param application the application's level, from 1; the application defines what each level means
  */
 public record Levels(int library, int application) {
 
     /** The highest library level that this release supports. */
-    public static final int LATEST_LIBRARY = 5;
+    public static final int LATEST_LIBRARY = 6;
 
     /** The levels of a cluster that has activated nothing. */
     public static final Levels BASELINE = new Levels(1, 1);

@@ -39,7 +39,11 @@ public enum LibraryFeature {
     /** Snapshots say where the latest terms start, so that they replace no committed entries of another history (ADR 133). */
     TERM_STARTS(5),
     /** The SQLite adapter's guards change no stored row, and tell an application's function from a built-in one of the same name. */
-    SQL_EXACT_GUARDS(5);
+    SQL_EXACT_GUARDS(5),
+    /** A failed command's writes to tables, to a declared state and to RocksDB are undone (ADR 194). */
+    UNDONE_COMMANDS(6),
+    /** A command cannot add a table's key that is not comparable, and snapshots hold UTF-8 keys with unpaired surrogates (ADR 178). */
+    TABLE_KEYS(6);
 
     private final int level;
 

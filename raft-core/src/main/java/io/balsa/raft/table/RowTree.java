@@ -1,6 +1,7 @@
 package io.balsa.raft.table;
 
 import java.util.Iterator;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ public final class RowTree<K extends Comparable<? super K>, V> {
     private long size;
     private long generation;
     private long changes;
+    private @Nullable V replaced; // the second result of putBelow
 
     public RowTree() {
         this(TreeNode.emptyLeaf(0), 0, 0);
@@ -40,31 +42,64 @@ public final class RowTree<K extends Comparable<? super K>, V> {
         return new RowTree<>(root, size, generation);
     }
 
+    /** Takes over another tree's rows in constant time, as if this tree were its capture. The other tree must not be changed afterwards. */
+    public void adopt(RowTree<K, V> other) {
+        changes++;
+        generation = Math.max(generation, other.generation) + 1;
+        root = other.root;
+        size = other.size;
+    }
+
+    /** A number that grows with each change. */
+    public long changes() {
+        return changes;
+    }
+
     public long size() {
         return size;
     }
 
     @SuppressWarnings("unchecked") // put is the only source of a leaf's slots
     public @Nullable V get(K key) {
+        TreeNode leaf = leafOf(key);
+        int at = leaf.find(key);
+        return at < 0 ? null : (V) leaf.slot(at);
+    }
+
+    /** The row with its own key object, which may differ from an equal key. */
+    @SuppressWarnings("unchecked") // put is the only source of a leaf's keys and slots
+    public Map.@Nullable Entry<K, V> row(K key) {
+        TreeNode leaf = leafOf(key);
+        int at = leaf.find(key);
+        return at < 0 ? null : Map.entry((K) leaf.key(at), (V) leaf.slot(at));
+    }
+
+    private TreeNode leafOf(K key) {
         TreeNode node = root;
         while (!node.isLeaf()) {
             node = node.child(node.find(key));
         }
-        int at = node.find(key);
-        return at < 0 ? null : (V) node.slot(at);
+        return node;
     }
 
     /** Returns whether the key is new. An existing row keeps its key object. */
     public boolean put(K key, V value) {
-        long before = size;
+        return exchange(key, value) == null;
+    }
+
+    /** Like {@link #put}, but returns the previous value, if any. */
+    public @Nullable V exchange(K key, V value) {
         TreeNode right = putBelow(writableRoot(), key, value, /* isLast= */ true);
         if (right != null) {
             root = TreeNode.above(root, right);
         }
-        return size > before;
+        V previous = replaced;
+        replaced = null;
+        return previous;
     }
 
     /** Returns the node's new right sibling, if it was split. */
+    @SuppressWarnings("unchecked") // put is the only source of a leaf's slots
     private @Nullable TreeNode putBelow(TreeNode node, K key, V value, boolean isLast) {
         int at = node.find(key);
         if (!node.isLeaf()) {
@@ -74,6 +109,7 @@ public final class RowTree<K extends Comparable<? super K>, V> {
                 node.insert(at, added.key(0), added);
             }
         } else if (at >= 0) {
+            replaced = (V) node.slot(at);
             node.replace(at, value);
         } else {
             at = -at - 1;
@@ -113,12 +149,6 @@ public final class RowTree<K extends Comparable<? super K>, V> {
         }
     }
 
-    public void clear() {
-        changes++;
-        root = TreeNode.emptyLeaf(generation);
-        size = 0;
-    }
-
     private TreeNode writableRoot() {
         changes++;
         root = root.writableIn(generation);
@@ -140,50 +170,69 @@ public final class RowTree<K extends Comparable<? super K>, V> {
      * @param first the lowest key to include, or null for all rows
      */
     public <T> Iterable<T> rows(@Nullable K first, BiFunction<K, V, T> view) {
-        return () -> new Cursor<>(first, view);
+        KeyRange<K> all = KeyRange.all();
+        return () -> scan(first == null ? all : all.above(new KeyRange.Bound<>(first, /* inclusive= */ true)), view);
     }
 
+    /** Like {@link #rows}, for any range. */
+    public <T> Iterator<T> scan(KeyRange<K> range, BiFunction<K, V, T> view) {
+        return new Cursor<>(range, view);
+    }
+
+    @SuppressWarnings("unchecked") // put is the only source of a leaf's keys and slots
     private final class Cursor<T> implements Iterator<T> {
+        private final KeyRange<K> range;
         private final BiFunction<K, V, T> view;
+        private final int step;
         private @Nullable K bound;
-        private boolean includesBound = true;
+        private boolean includesBound;
         private TreeNode leaf = root;
         private int at;
         private long seenChanges = -1;
 
-        Cursor(@Nullable K first, BiFunction<K, V, T> view) {
-            this.bound = first;
+        Cursor(KeyRange<K> range, BiFunction<K, V, T> view) {
+            this.range = range;
             this.view = view;
+            step = range.descending() ? -1 : 1;
+            KeyRange.Bound<K> start = range.start();
+            bound = start == null ? null : start.key();
+            includesBound = start == null || start.inclusive();
         }
 
         @Override
         public boolean hasNext() {
-            if (seenChanges == changes && at < leaf.size()) {
-                return true;
-            }
+            boolean found = seenChanges == changes && has(leaf, at);
             seenChanges = changes;
-            return seek(root);
+            return (found || seek(root)) && range.reaches((K) leaf.key(at));
         }
 
         private boolean seek(TreeNode node) {
-            int found = bound == null ? 0 : node.find(bound);
-            if (node.isLeaf()) {
-                leaf = node;
-                at = found < 0 ? -found - 1 : found + (includesBound ? 0 : 1);
-                return at < node.size();
+            int edge = range.descending() ? node.size() - 1 : 0;
+            int found = bound == null ? edge : node.find(bound);
+            if (!node.isLeaf()) {
+                return seek(node.child(found)) || (has(node, found + step) && seek(node.child(found + step)));
             }
-            return seek(node.child(found)) || (found + 1 < node.size() && seek(node.child(found + 1)));
+            leaf = node;
+            if (found >= 0) {
+                at = includesBound ? found : found + step;
+            } else {
+                at = range.descending() ? -found - 2 : -found - 1;
+            }
+            return has(node, at);
+        }
+
+        private static boolean has(TreeNode node, int position) {
+            return position >= 0 && position < node.size();
         }
 
         @Override
-        @SuppressWarnings("unchecked") // put is the only source of a leaf's keys and slots
         public T next() {
             if (!hasNext()) {
                 throw new NoSuchElementException();
             }
             K key = (K) leaf.key(at);
             V value = (V) leaf.slot(at);
-            at++;
+            at += step;
             bound = key;
             includesBound = false;
             return view.apply(key, value);

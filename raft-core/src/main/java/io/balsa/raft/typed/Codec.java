@@ -1,8 +1,6 @@
 package io.balsa.raft.typed;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -48,18 +46,12 @@ public interface Codec<T> {
         return new FunctionCodec<>(encoder, decoder, /* isCanonical= */ false);
     }
 
-    /** Strings as UTF-8. Decoding rejects malformed input. */
+    /**
+     * Strings as UTF-8. Decoding rejects malformed input, and encoding writes an unpaired surrogate as a question mark. From library level 6,
+     * a table stores its keys without that loss.
+     */
     static Codec<String> utf8() {
-        return canonical(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> {
-            try {
-                return StandardCharsets.UTF_8
-                        .newDecoder()
-                        .decode(ByteBuffer.wrap(bytes))
-                        .toString();
-            } catch (CharacterCodingException e) {
-                throw new IllegalArgumentException("not UTF-8 text", e);
-            }
-        });
+        return Utf8Codecs.STANDARD;
     }
 
     /** Numbers as eight big-endian bytes. */

@@ -3,8 +3,11 @@ package io.balsa.raft.typed;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.table.RowLoss;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Converts and checks the rows of one table. Thread-safe.
@@ -19,6 +22,23 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
     private static final byte INCOMPLETE = 2;
     private static final String LOSS = "a value that its codec does not give back";
     private static final int MAX_SHOWN_KEY_CHARS = 100;
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
+
+    /** This codec, with the lossless form of {@link Codec#utf8} for the keys. */
+    @SuppressWarnings("unchecked") // the keys are strings then
+    RowCodec<K, V> withLosslessKeys() {
+        return Utf8Codecs.STANDARD.equals(keys) ? new RowCodec<>(table, (Codec<K>) Utf8Codecs.LOSSLESS, values) : this;
+    }
+
+    /** Only the key's own fault counts here. A corrected codec would replay the command differently. */
+    @SuppressWarnings("SelfComparison")
+    void requireComparable(K key) {
+        try {
+            var unused = key.compareTo(key);
+        } catch (RuntimeException e) {
+            throw refusal(key, "a key that cannot be compared with itself", e);
+        }
+    }
 
     /** @param mayRefuse whether to throw now for a row that would fail {@link #check} */
     byte[] row(K key, V value, boolean mayRefuse) {
@@ -33,7 +53,7 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
         if (mayRefuse) {
             check(key, row);
             if (loss != null) {
-                throw new IllegalArgumentException(describe(key, LOSS) + ": " + loss);
+                throw new IllegalArgumentException(describe(key, LOSS) + ": " + escaped(loss));
             }
         } else if (loss != null) {
             row[valueLength(row)] = INCOMPLETE;
@@ -136,15 +156,25 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
 
     private IllegalArgumentException refusal(K key, String fault, RuntimeException cause) {
         String reason = Objects.requireNonNullElseGet(cause.getMessage(), cause::toString);
-        return new IllegalArgumentException(describe(key, fault) + ": " + reason, cause);
+        return new IllegalArgumentException(describe(key, fault) + ": " + escaped(reason), cause);
     }
 
     private String describe(K key, String fault) {
         return "row " + shown(key) + " of table " + table + " has " + fault;
     }
 
+    /** A key may come from a client, and must not pass for a line of the log. */
     static String shown(Object key) {
         String text = key.toString();
-        return text.length() <= MAX_SHOWN_KEY_CHARS ? text : text.substring(0, MAX_SHOWN_KEY_CHARS) + "...";
+        return escaped(text.length() <= MAX_SHOWN_KEY_CHARS ? text : text.substring(0, MAX_SHOWN_KEY_CHARS) + "...");
+    }
+
+    static String escaped(String text) {
+        return UNPRINTABLE
+                .matcher(text)
+                .replaceAll(match -> match.group()
+                        .chars()
+                        .mapToObj(unit -> "\\\\u" + HexFormat.of().toHexDigits((char) unit))
+                        .collect(Collectors.joining()));
     }
 }

@@ -6,17 +6,16 @@ import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The rows of one table in a snapshot or a comparison: their number, then each key and value with its length. */
 record TableRows<K extends Comparable<? super K>, V>(RowCodec<K, V> codec, RowTree<K, byte[]> tree) {
 
+    private static final Logger LOG = LoggerFactory.getLogger(StateTable.class);
+
     String name() {
         return codec.table();
-    }
-
-    /** The current rows, which another thread may write. */
-    TableRows<K, V> capture() {
-        return new TableRows<>(codec, tree.capture());
     }
 
     /** Fails for a row that {@link #restore} would refuse, so that the node keeps its log. */
@@ -50,15 +49,33 @@ record TableRows<K extends Comparable<? super K>, V>(RowCodec<K, V> codec, RowTr
             throw new IOException("the snapshot is corrupt: table " + name() + " is empty or listed twice");
         }
         try {
+            K previous = null;
+            boolean isSorted = true;
             for (long left = count; left > 0; left--) {
                 K key = codec.key(readBytes(in));
+                if (isSorted && previous != null && previous.compareTo(key) > 0) {
+                    isSorted = false;
+                    warnOfOrder(previous, key);
+                }
+                previous = key;
                 if (!tree.put(key, codec.restoredRow(key, readBytes(in)))) {
                     throw new IllegalArgumentException("this build reads two of its keys as " + RowCodec.shown(key));
                 }
             }
         } catch (RuntimeException e) {
-            throw new IOException("cannot restore table " + name() + " from the snapshot: " + e.getMessage(), e);
+            String reason = RowCodec.escaped(String.valueOf(e.getMessage()));
+            throw new IOException("cannot restore table " + name() + " from the snapshot: " + reason, e);
         }
+    }
+
+    /** It only warns, because the rows are whole, and commands that never scan the table are not affected. */
+    private void warnOfOrder(K previous, K key) {
+        LOG.warn(
+                "The snapshot has key {} of table {} before key {}, but this build sorts them the other way. A command that scans the"
+                        + " table can then differ between builds, and in a replay. To change the order of the keys, declare a new table",
+                RowCodec.shown(previous),
+                name(),
+                RowCodec.shown(key));
     }
 
     static void writeBytes(DataOutputStream out, byte[] bytes) throws IOException {

@@ -26,6 +26,8 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.runtime.state.ChangeScope;
+import io.balsa.raft.runtime.state.TypedState;
 import io.balsa.raft.runtime.state.ValueFormat;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
@@ -92,7 +94,7 @@ final class ArchitectureTest {
             Map.entry("core", Set.of("cluster", "storage", "message", "identity")),
             Map.entry(
                     API, Set.of("async", "cluster", "event", "metrics", "storage", "transport", "session", "version")),
-            Map.entry("typed", Set.of("async", "table", "runtime", API)),
+            Map.entry("typed", Set.of("async", "level", "table", "runtime", API)),
             Map.entry("imports", Set.of("cluster", "storage", "runtime", API)),
             Map.entry("assembly", Set.of("cluster", "event", "storage", "transport", API)),
             Map.entry(
@@ -325,7 +327,7 @@ final class ArchitectureTest {
             .resideInAPackage(packageOf("typed"))
             .should()
             .dependOnClassesThat(resideInAPackage(packageOf("runtime"))
-                    .and(not(belongToAnyOf(ApplyScope.class, ValueFormat.class))));
+                    .and(not(belongToAnyOf(ApplyScope.class, ValueFormat.class, ChangeScope.class, TypedState.class))));
 
     @ArchTest
     static final ArchRule TABLE = importsOnlyAllowed("table");

@@ -56,6 +56,8 @@ final class LevelTableTest {
             case TERM_STARTS -> "where the latest terms start";
             case HASH_RESTARTS -> "result hashes";
             case SQL_EXACT_GUARDS -> "AUTOINCREMENT";
+            case UNDONE_COMMANDS -> "changes no row";
+            case TABLE_KEYS -> "unpaired surrogate";
         };
     }
 }

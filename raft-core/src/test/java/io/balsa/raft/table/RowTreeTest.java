@@ -149,7 +149,7 @@ class RowTreeTest {
         Iterator<Integer> values = tree.from(0).iterator();
         values.next();
 
-        tree.clear();
+        tree.adopt(new RowTree<>());
 
         assertThatThrownBy(values::next).isInstanceOf(NoSuchElementException.class);
         assertThat(capture.from(0)).containsExactly(0, 1, 2);

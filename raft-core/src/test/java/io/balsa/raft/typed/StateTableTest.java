@@ -107,7 +107,8 @@ class StateTableTest {
         assertThatThrownBy(() -> rows.put("a", "x"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("row a of table rows has a value that cannot be decoded");
-        assertThatThrownBy(() -> rows.put("\ud800", "1")).hasMessageContaining("it is decoded as ?");
+        assertThatThrownBy(() -> new OneTable<>(DIGITS, DIGITS).rows.put("07", "1"))
+                .hasMessageContaining("it is decoded as 7");
 
         assertThat(rows).containsExactly(Map.entry("a", "1"));
     }
@@ -128,14 +129,22 @@ class StateTableTest {
 
     @Test
     void keyThatItsCodecChangesReplacesNoOtherRow() throws IOException {
-        rows.put("?", "1");
+        OneTable<String, String> numbered = new OneTable<>(DIGITS, DIGITS);
+        numbered.rows.put("7", "1");
 
-        inCommand(() -> rows.put("\ud800", "2"));
+        inCommand(() -> numbered.rows.put("07", "2"));
 
-        assertThat(rows.get("\ud800")).contains("2");
-        assertThatThrownBy(() -> saved(machine)).hasMessageContaining("a key that its codec does not give back");
-        rows.remove("\ud800");
-        assertThat(restored(machine, saved(machine)).rows).containsExactly(Map.entry("?", "1"));
+        assertThat(numbered.rows.get("07")).contains("2");
+        assertThatThrownBy(() -> saved(numbered)).hasMessageContaining("a key that its codec does not give back");
+        numbered.rows.remove("07");
+        assertThat(restored(numbered, saved(numbered)).rows).containsExactly(Map.entry("7", "1"));
+    }
+
+    @Test
+    void messageShowsAKeyAndItsCodecsErrorOnOneLine() {
+        assertThatThrownBy(() -> rows.put("a\n\u2028\ud800 $1\\", "x\r\nERROR"))
+                .hasMessageStartingWith("row a\\u000a\\u2028\\ud800 $1\\ of table rows")
+                .hasMessageContaining("x\\u000d\\u000aERROR");
     }
 
     @Test

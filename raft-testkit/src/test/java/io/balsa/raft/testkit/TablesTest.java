@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
@@ -90,6 +91,27 @@ class TablesTest {
                 .seeds(1, 1);
 
         assertFails(simulation, Kind.STATE, "the tables {rows=");
+    }
+
+    @Test
+    void noFailedCommandKeepsItsRowsInTheSimulator() {
+        AtomicLong failures = new AtomicLong();
+        Supplier<Rows> failing = () -> new Rows(Codec.int64(), 1) {
+            @Override
+            protected Long execute(Long key) {
+                assertThat(rows.contains(0L)).isFalse();
+                if (key % 2 == 0) {
+                    rows.put(0L, key);
+                    failures.incrementAndGet();
+                    throw new CommandFailedException(1, "even", null);
+                }
+                return super.execute(key);
+            }
+        };
+
+        simulation(failing).run().assertPassed();
+
+        assertThat(failures).hasPositiveValue();
     }
 
     @Test

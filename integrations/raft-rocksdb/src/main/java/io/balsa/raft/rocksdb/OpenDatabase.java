@@ -47,7 +47,8 @@ final class OpenDatabase implements AutoCloseable {
     private final RocksDB db;
     private final ColumnFamilyHandle records;
     private WriteBatchWithIndex batch = new WriteBatchWithIndex(true);
-    private int heldTransactions; // committed but not written; the batch's latest save point follows them
+    private int heldTransactions; // committed but not written; a save point follows them
+    private int commandSavePoints; // those of the open transaction, which are the latest
     private long batchBytes;
 
     OpenDatabase(Path directory, RocksCommands commands) throws RocksDBException {
@@ -62,11 +63,23 @@ final class OpenDatabase implements AutoCloseable {
     }
 
     ScopedBatch forReading() {
-        return new ScopedBatch(db, batch, tuning, ScopedBatch.Access.READ, onWrite);
+        return new ScopedBatch(db, batch, tuning, ScopedBatch.Access.READ, onWrite, () -> {});
     }
 
-    ScopedBatch forWriting() {
-        return new ScopedBatch(db, batch, tuning, ScopedBatch.Access.WRITE, onWrite);
+    ScopedBatch forWriting(Runnable beforeFirstWrite) {
+        return new ScopedBatch(db, batch, tuning, ScopedBatch.Access.WRITE, onWrite, beforeFirstWrite);
+    }
+
+    /** A save point that is not needed stays until the batch is written, which saves a native call. */
+    void setSavePoint() {
+        batch.setSavePoint();
+        commandSavePoints++;
+    }
+
+    /** Undoes the writes since the latest save point, and removes that save point. RocksDB then indexes the whole batch again. */
+    void rollBack() throws RocksDBException {
+        batch.rollbackToSavePoint();
+        commandSavePoints--;
     }
 
     private void countBytes(long bytes) {
@@ -86,6 +99,7 @@ final class OpenDatabase implements AutoCloseable {
     void commit(RecordChanges changes) throws RocksDBException {
         int transactions = heldTransactions + 1;
         heldTransactions = 0; // after a failure, close must not write these records without their data
+        commandSavePoints = 0;
         List<Long> removals = new ArrayList<>(changes.removals());
         if (changes.replacesAll()) {
             heldRecords.clear();
@@ -157,6 +171,9 @@ final class OpenDatabase implements AutoCloseable {
     public void close() throws RocksDBException {
         try {
             if (heldTransactions > 0) {
+                for (; commandSavePoints > 0; commandSavePoints--) {
+                    batch.popSavePoint();
+                }
                 batch.rollbackToSavePoint();
                 write();
             }

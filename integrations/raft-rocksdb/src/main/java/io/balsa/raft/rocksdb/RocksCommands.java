@@ -10,8 +10,8 @@ import org.rocksdb.RocksDBException;
 public interface RocksCommands {
 
     /**
-     * Applies a command deterministically. Let a {@link RocksDBException} propagate: the other nodes do not get it. Throw a
-     * {@link io.balsa.raft.CommandFailedException} only before the first write, because the adapter undoes nothing.
+     * Applies a command deterministically. Let a {@link RocksDBException} propagate: the other nodes do not get it. From library
+     * level 6, a {@link io.balsa.raft.CommandFailedException} undoes the command's writes. Below that level, throw it before the first write.
      *
      * @return the result for the proposer; never null
      */

@@ -64,7 +64,7 @@ public abstract class RocksService<C, R, Q, A> implements RocksCommands {
 
     /**
      * Applies a committed command, deterministically. Report a rejection through the result, or throw a
-     * {@link io.balsa.raft.CommandFailedException} before the first write. Any other exception stops the node.
+     * {@link io.balsa.raft.CommandFailedException}, which undoes the writes from library level 6. Any other exception stops the node.
      */
     protected abstract R execute(RocksBatch batch, C command) throws RocksDBException;
 

@@ -12,6 +12,7 @@ import io.balsa.raft.SnapshotFiles;
 import io.balsa.raft.StateContents;
 import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.cleanup.Cleanup;
+import io.balsa.raft.runtime.state.ChangeScope;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -85,8 +86,13 @@ public sealed class RocksStateMachine implements DurableStateMachine, FileSnapsh
         }
     }
 
+    /** A node undoes a failed command once the exception reaches the node. Without a node, as in a unit test, this method does. */
     @Override
     public synchronized byte[] apply(Command command) {
+        return ChangeScope.current() == null ? ChangeScope.runCommand(() -> execute(command)) : execute(command);
+    }
+
+    private byte[] execute(Command command) {
         return call("apply a command to", ScopedBatch.Access.WRITE, batch -> {
             if (usesTime()) {
                 batch.setTime(command.time());
@@ -132,7 +138,7 @@ public sealed class RocksStateMachine implements DurableStateMachine, FileSnapsh
     /** Runs application code. A read that met a corrupt file fails the call, even if that code has caught or wrapped the error. */
     private <T> T call(String action, ScopedBatch.Access access, Call<T> call) {
         try (ScopedBatch batch = access == ScopedBatch.Access.WRITE
-                ? database().forWriting()
+                ? database().forWriting(this::prepareUndo)
                 : database().forReading()) {
             try {
                 T result = call.run(batch);
@@ -144,6 +150,22 @@ public sealed class RocksStateMachine implements DurableStateMachine, FileSnapsh
             }
         } catch (RocksDBException e) {
             throw failure(action, e);
+        }
+    }
+
+    private void prepareUndo() {
+        ChangeScope scope = ChangeScope.current();
+        if (database != null && scope != null && scope.needsUndoStep()) {
+            database.setSavePoint();
+            scope.onUndo(this::undo);
+        }
+    }
+
+    private synchronized void undo() {
+        try {
+            database().rollBack();
+        } catch (RocksDBException e) {
+            throw failure("undo a command in", e);
         }
     }
 

@@ -26,17 +26,26 @@ final class ScopedBatch implements RocksBatch, AutoCloseable {
     private final ColumnFamilyHandle data; // without this handle, the batch would ignore a custom comparator
     private final Tuning tuning;
     private final LongConsumer onWrite; // takes the bytes added to the batch
+    private final Runnable beforeFirstWrite;
+    private boolean hasWritten;
     private Access access;
     private long time = NO_TIME;
     private @Nullable RocksDBException corruption;
 
-    ScopedBatch(RocksDB db, WriteBatchWithIndex batch, Tuning tuning, Access access, LongConsumer onWrite) {
+    ScopedBatch(
+            RocksDB db,
+            WriteBatchWithIndex batch,
+            Tuning tuning,
+            Access access,
+            LongConsumer onWrite,
+            Runnable beforeFirstWrite) {
         this.db = db;
         this.batch = batch;
         this.data = db.getDefaultColumnFamily();
         this.tuning = tuning;
         this.access = access;
         this.onWrite = onWrite;
+        this.beforeFirstWrite = beforeFirstWrite;
     }
 
     void setTime(long now) {
@@ -94,22 +103,26 @@ final class ScopedBatch implements RocksBatch, AutoCloseable {
 
     @Override
     public void put(byte[] key, byte[] value) throws RocksDBException {
-        requireWritable();
+        beginWrite();
         batch.put(data, key, value);
         onWrite.accept((long) key.length + value.length);
     }
 
     @Override
     public void delete(byte[] key) throws RocksDBException {
-        requireWritable();
+        beginWrite();
         batch.delete(data, key);
         onWrite.accept(key.length);
     }
 
-    private void requireWritable() {
+    private void beginWrite() {
         requireReadable();
         if (access != Access.WRITE) {
             throw new IllegalStateException("cannot write during a scan or a query");
+        }
+        if (!hasWritten) {
+            hasWritten = true;
+            beforeFirstWrite.run();
         }
     }
 

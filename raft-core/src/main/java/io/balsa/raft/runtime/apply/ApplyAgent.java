@@ -23,6 +23,7 @@ import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.request.PendingBatch;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.runtime.state.RunSlice;
@@ -40,6 +41,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 
 /**
  * Applies committed entries to the state machine (figure 3.1), restores snapshots, serves reads and completes futures.
@@ -132,6 +134,7 @@ public final class ApplyAgent extends AbstractAgent {
         this.completer = completer;
         this.pendingBytes = pendingBytes;
         this.probe = probe;
+        replicated.changes().setApplyThread(this::runsOnCurrentThread);
     }
 
     /** Makes a cycle stop applying after a while, because callers or other groups wait. Call it before the agent starts. */
@@ -239,8 +242,28 @@ public final class ApplyAgent extends AbstractAgent {
         requestFullCycle();
     }
 
-    public boolean hasDatabase() {
-        return home.hasTransactions();
+    /** Whether the state is in a database or in tables, whose rules depend on the library level. */
+    public boolean hasLevelRules() {
+        return home.hasTransactions() || replicated.hasTables();
+    }
+
+    /** Whether a typed state machine has asked for a trial of each new application level. */
+    public boolean wantsTrial() {
+        return replicated.changes().wantsTrial();
+    }
+
+    /**
+     * Runs that trial, on this agent's thread. Each row that the trial uses counts as progress.
+     *
+     * @param isAbandoned ends the trial with a {@link CancellationException}
+     */
+    public void tryLevel(int from, ApplyScope.Saved scope, BooleanSupplier isAbandoned) {
+        replicated.changes().tryLevel(from, scope, () -> {
+            if (isAbandoned.getAsBoolean()) {
+                throw new CancellationException("the trial was abandoned");
+            }
+            onProgress();
+        });
     }
 
     public void snapshot(Optional<Path> backup, CompletableFuture<SnapshotInfo> future) {
@@ -782,6 +805,7 @@ public final class ApplyAgent extends AbstractAgent {
         reads.stop();
         watches.stop();
         stopped = true;
+        replicated.changes().release();
         batches.forEach(this::fail);
         batches.clear();
         failQueued();

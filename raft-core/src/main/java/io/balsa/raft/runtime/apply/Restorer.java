@@ -229,12 +229,14 @@ public final class Restorer {
                             group.levels().application())
                     .enter();
             ApplyScope.beginRestore();
+            library.changes().open();
             try {
                 StateSnapshots.restore(stateMachine, content, source);
                 if (unverified) {
                     in.verifyRest();
                 }
             } finally {
+                library.changes().close();
                 ApplyScope.endRestore();
                 outer.enter();
             }

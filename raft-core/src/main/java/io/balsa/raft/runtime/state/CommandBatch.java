@@ -21,13 +21,15 @@ final class CommandBatch extends AbstractList<Command> implements RandomAccess {
     private final long time;
     private final Runnable afterEach;
     private final Failures failures;
+    private final ChangeScope changes;
     private final Thread applyThread = Thread.currentThread();
     private int furthestOffset;
     private int failedCommands;
     private long currentIndex; // 0 unless an action is running or has thrown
 
-    CommandBatch(List<RunSlice> slices, long time, Runnable afterEach, Failures failures) {
+    CommandBatch(List<RunSlice> slices, long time, Runnable afterEach, Failures failures, ChangeScope changes) {
         this.failures = failures;
+        this.changes = changes;
         this.slices = slices;
         this.time = time;
         this.afterEach = afterEach;
@@ -82,8 +84,10 @@ final class CommandBatch extends AbstractList<Command> implements RandomAccess {
     }
 
     private void accept(Consumer<? super Command> action, Command command) {
+        changes.beginCommand();
         try {
             action.accept(command);
+            changes.keepWrites();
         } catch (RuntimeException e) {
             var unused = failures.failCommand(command.index(), e);
             failedCommands++;

@@ -26,6 +26,8 @@ public final class Failures {
 
     private static final int SKIPPED = 0;
 
+    private final ChangeScope changes;
+    private @Nullable Runnable onKeptWrites; // null once it has run
     private final AtomicLong runningFirst = new AtomicLong(); // 0 outside commands; publishes the next two
     private long runningLast;
     private long runningTerm;
@@ -38,6 +40,15 @@ public final class Failures {
     private volatile long rollbackEnd;
     private boolean
             passedByAllReleases; // whether every release that supports the active level goes on after a failed command
+
+    Failures(ChangeScope changes) {
+        this.changes = changes;
+    }
+
+    /** Sets what runs the first time that the library level keeps a failed command's writes. Called before the agents start. */
+    public void whenWritesAreKept(Runnable action) {
+        onKeptWrites = action;
+    }
 
     /**
      * Called before the first entry is applied.
@@ -99,7 +110,7 @@ public final class Failures {
         return new CommandFailedException(SKIPPED, "an operator has skipped it", null);
     }
 
-    /** Records and returns the command's failure. Rethrows an exception that must stop the node. */
+    /** Undoes the command, and records and returns its failure. Rethrows an exception that must stop the node. */
     CommandFailedException failCommand(long index, RuntimeException thrown) {
         Optional<UndoOffer> offer = UndoOffer.take(index);
         if (thrown instanceof CommandFailedException failure) {
@@ -107,10 +118,19 @@ public final class Failures {
             if (offer.isPresent() && !passedByAllReleases) {
                 var unused = offer.get().undo().get();
             }
+            undoWrites();
             return record(index, failure, passedByAllReleases);
         }
         UndoOffer accepted = offer.filter(open -> open.isCauseOf(thrown)).orElseThrow(() -> thrown);
+        undoWrites();
         return record(index, accepted.undo().get(), false);
+    }
+
+    private void undoWrites() {
+        if (!changes.undo() && onKeptWrites != null) {
+            onKeptWrites.run();
+            onKeptWrites = null;
+        }
     }
 
     private CommandFailedException record(long index, CommandFailedException failure, boolean allowsRollback) {

@@ -52,7 +52,8 @@ class ClusterUpgradeTest {
         assertThat(refused.err()).contains("group 2:", "node 3 supports");
         assertThat(applicationLevels(3)).containsExactly(1, 2, 1);
         assertThat(run(0, "features --all-groups" + hosts.cluster(1, 2, 3)).out())
-                .contains("1 group at library level 5, application level 2, such as group 1");
+                .contains(
+                        "1 group at library level " + Levels.LATEST_LIBRARY + ", application level 2, such as group 1");
 
         String withHost3 = hosts.cluster(1, 2, 3);
         hosts.stop(3);
@@ -60,7 +61,9 @@ class ClusterUpgradeTest {
         start(3, 1, 2);
         hosts.leader(2);
         assertThat(run(0, UPGRADE + hosts.cluster(1, 2, 3)).out())
-                .contains("raised 2 groups", "3 groups at library level 5, application level 2");
+                .contains(
+                        "raised 2 groups",
+                        "3 groups at library level " + Levels.LATEST_LIBRARY + ", application level 2");
         assertThat(applicationLevels(3)).containsOnly(2);
         assertThat(run(0, UPGRADE + " --json" + hosts.cluster(1, 2, 3)).out())
                 .contains("\"complete\":true", "\"raised\":0");
@@ -75,20 +78,23 @@ class ClusterUpgradeTest {
         start(1, 1, 2);
         start(2, 1, 2);
         Membership both = Membership.ofVoters(hosts.memberList(1, 2));
-        assertThatThrownBy(hosts.host(1).create(0, both, new Levels(5, 3))::join)
+        assertThatThrownBy(hosts.host(1).create(0, both, new Levels(Levels.LATEST_LIBRARY, 3))::join)
                 .hasCauseInstanceOf(IllegalArgumentException.class);
         assertThat(hosts.host(1).groups()).isEmpty();
 
-        assertThat(hosts.host(1).create(0, both, new Levels(5, 2)).join().levels())
+        assertThat(hosts.host(1)
+                        .create(0, both, new Levels(Levels.LATEST_LIBRARY, 2))
+                        .join()
+                        .levels())
                 .isEmpty();
-        hosts.host(2).create(0, both, new Levels(5, 2)).join();
+        hosts.host(2).create(0, both, new Levels(Levels.LATEST_LIBRARY, 2)).join();
         hosts.write(0, "a");
         hosts.close();
         start(1, 2, 3);
         start(2, 2, 3);
 
         assertThat(hosts.read(0)).isEqualTo("a");
-        assertThat(hosts.leader(0).levels()).hasValue(new Levels(5, 2));
+        assertThat(hosts.leader(0).levels()).hasValue(new Levels(Levels.LATEST_LIBRARY, 2));
     }
 
     @Test
@@ -111,8 +117,8 @@ class ClusterUpgradeTest {
         assertThat(applicationLevels(4)).containsExactly(2, 2, 1, 1);
 
         eventually().until(() -> hosts.host(2).status().quiescent() == 2);
-        assertThat(run(0, "status" + hosts.cluster(1, 2)).out()).contains("levels", " 5/1,5/2");
-        assertThat(run(0, "group list" + hosts.cluster(1, 2)).out()).contains(" 5/2  [1, 2]", " 5/1  [1]");
+        assertThat(run(0, "status" + hosts.cluster(1, 2)).out()).contains("levels", " 6/1,6/2");
+        assertThat(run(0, "group list" + hosts.cluster(1, 2)).out()).contains(" 6/2  [1, 2]", " 6/1  [1]");
         assertThat(run(0, "doctor" + hosts.cluster(1, 2)).out())
                 .contains("HEALTHY", "note: the groups run at different");
         assertThat(hosts.host(2).status().quiescent()).isEqualTo(2);

@@ -474,7 +474,7 @@ final class SimulatedServer extends SimulatedProcess {
         machine = newMachine;
         starting = true;
         try {
-            started.start();
+            started.start(setup.workload.firstLevels());
         } catch (StorageException e) {
             rethrowPowerCut();
             boolean explained = isExplainedByFault(e);

@@ -3,6 +3,7 @@ package io.balsa.raft.testkit.workload;
 import io.balsa.raft.Command;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.runtime.state.ChangeScope;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.List;
@@ -52,10 +53,11 @@ final class AppliedCommands {
         Reply replayOn(StateMachine machine) {
             ApplyScope.Saved outer = scope.enter();
             try {
-                return run.map(command -> Reply.of(machine, new Command(command, index(), time)))
+                return ChangeScope.withoutNode(() -> run.map(
+                                command -> Reply.of(machine, new Command(command, index(), time)))
                         .orElseGet(() -> changesLevel()
                                 ? Reply.ofLevelChange(machine, levelBefore, position.level())
-                                : Reply.ofAdvance(machine, time));
+                                : Reply.ofAdvance(machine, time)));
             } finally {
                 outer.enter();
             }

@@ -5,6 +5,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.runtime.state.ChangeScope;
 import io.balsa.raft.session.SessionAnswer;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ final class Reply {
         try {
             Reply reply;
             try {
-                reply = returning(machine.apply(command));
+                reply = ChangeScope.runCommand(() -> returning(machine.apply(command)));
             } catch (CommandFailedException e) {
                 reply = failing(e);
             }
@@ -114,7 +115,11 @@ final class Reply {
             for (int offset = 0; offset < size(); offset++) {
                 try {
                     if (!failed.containsKey(offset)) {
-                        action.accept(get(offset));
+                        Command command = get(offset);
+                        var unused = ChangeScope.runCommand(() -> {
+                            action.accept(command);
+                            return command;
+                        });
                     }
                 } catch (CommandFailedException e) {
                     failed.put(offset, failing(e));

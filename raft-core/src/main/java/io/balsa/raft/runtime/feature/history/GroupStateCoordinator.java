@@ -117,7 +117,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     private final Peers peers;
     private final ApplyAgent apply;
     private final Pacer pacer;
-    private final Optional<LevelTrials> trials; // present if there is a database
+    private final LevelTrials trials;
     private final long timeoutNanos;
     private final ConcurrentLinkedQueue<Request<?>> requests = new ConcurrentLinkedQueue<>();
     private @Nullable LevelSurvey automatic;
@@ -143,7 +143,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
             Peers peers,
             ApplyAgent apply,
             Pacer pacer,
-            Optional<LevelTrials> trials,
+            LevelTrials trials,
             RaftConfig config,
             Clock clock) {
         this.trials = trials;
@@ -246,8 +246,8 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     /**
      * Whether these proposals, and all that were held before, must wait. In a new cluster, two kinds of proposal wait
      * for the first round of the level survey. One is the opening of a session: before the cluster has raised its
-     * level, the session would get an id that other histories also give out. The other is any command for a database,
-     * which would otherwise escape the rules of a new database (ADR 90).
+     * level, the session would get an id that other histories also give out. The other is any command for a database or for
+     * tables, which would otherwise escape the rules of a new database (ADR 90), or keep its writes if it fails (ADR 194).
      */
     @Override
     public boolean holds(List<Proposal> arrived) {
@@ -270,7 +270,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     }
 
     private boolean needsLevel(Proposal proposal) {
-        return apply.hasDatabase()
+        return apply.hasLevelRules()
                 || (proposal.kind() == EntryKind.SESSION && SessionRequest.isOpen(proposal.command()));
     }
 
@@ -308,8 +308,8 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
             election = Optional.empty();
             cycle.dispatch();
         }
-        if (trials.isPresent()) {
-            trials.get().poll(this::awaitsAppend, cycle.nowNanos());
+        if (trials.isOpen()) {
+            trials.poll(this::awaitsAppend, cycle.nowNanos());
         }
         heldInCycle = false;
         history.guard().poll(cycle);
@@ -317,7 +317,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     }
 
     public boolean isTryingMigration() {
-        return trials.isPresent() && trials.get().holdsCommands();
+        return trials.holdsCommands();
     }
 
     /** A request that still waits for earlier commands does not count, because the trial that it would keep open holds those commands. */
@@ -482,13 +482,13 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
         return Optional.of(new StateEntry(activation(survey, request.levels), request.future));
     }
 
-    /** Returns false while the database tries the new level, and refuses the request if that fails. */
+    /** Returns false while the state machine tries the new level, and refuses the request if that fails. */
     private boolean passesTrial(Activation request, long nowNanos) {
-        if (trials.isEmpty()
+        if (!trials.areNeeded()
                 || request.levels.application() == log.committed().levels().application()) {
             return true;
         }
-        Optional<LevelTrials.Trial> ended = trials.get().await(log.committed(), request.levels, nowNanos);
+        Optional<LevelTrials.Trial> ended = trials.await(log.committed(), request.levels, nowNanos);
         Optional<Throwable> failure = ended.flatMap(LevelTrials.Trial::failure);
         if (ended.isEmpty()) {
             request.tried = false;
@@ -623,7 +623,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
         if (requests.isEmpty()) {
             return deadlineNanos;
         }
-        long earliest = trials.isPresent() ? trials.get().earlierDeadline(deadlineNanos) : deadlineNanos;
+        long earliest = trials.earlierDeadline(deadlineNanos);
         for (Request<?> request : requests) {
             earliest = request.survey == null ? earliest : request.survey.earlierDeadline(earliest);
         }
@@ -638,7 +638,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     @Override
     public void stop() {
         stopped = true;
-        trials.ifPresent(LevelTrials::stop);
+        trials.stop();
         for (Request<?> request : requests) {
             if (request instanceof BootstrapRequest) {
                 fail(request, new OutcomeUnknownException("the node stopped during the bootstrap; repeat it"));

@@ -2,23 +2,25 @@ package io.balsa.raft.runtime.feature.history;
 
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.Levels;
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.consensus.Pacer;
 import io.balsa.raft.runtime.request.PendingRead;
+import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.UnpausedTrial;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries a database's change of level before the leader appends the activation (ADR 127). A trial holds for one end of the log, so the
+ * Tries the change of level of a database or of tables before the leader appends the activation (ADR 127). A trial holds for one end of the log, so the
  * leader appends no command while a trial is open. An {@link UnpausedTrial} holds them only briefly. Runs on the consensus thread, unless noted.
  */
 public final class LevelTrials {
@@ -26,10 +28,13 @@ public final class LevelTrials {
     /** Long enough for the trial of a small database, and far shorter than a client's timeout. */
     private static final long BRIEF_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** A trial of tables keeps the apply thread, and counts as progress. One that loops for ever must still end. */
+    private static final long MAX_TABLE_TRIAL_SECONDS = 60;
+
     private final RaftCore core;
-    private final DurableStateMachine machine;
+    private final StateMachine machine;
     private final ApplyAgent apply;
-    private final Executor background;
+    private final SnapshotAgent background;
     private final Pacer pacer;
     private final Runnable wake;
     private volatile @Nullable Trial open;
@@ -37,9 +42,9 @@ public final class LevelTrials {
     /** @param wake requests a full cycle */
     public LevelTrials(
             RaftCore core,
-            DurableStateMachine machine,
+            StateMachine machine,
             ApplyAgent apply,
-            Executor background,
+            SnapshotAgent background,
             Pacer pacer,
             Runnable wake) {
         this.core = core;
@@ -50,12 +55,20 @@ public final class LevelTrials {
         this.wake = wake;
     }
 
+    boolean areNeeded() {
+        return machine instanceof DurableStateMachine || apply.wantsTrial();
+    }
+
+    boolean isOpen() {
+        return open != null;
+    }
+
     /** Starts or joins the trial of these levels. Returns the trial once it has ended. */
     Optional<Trial> await(GroupState current, Levels levels, long nowNanos) {
         Trial trial = open;
         if (trial == null || !trial.holdsFor(current)) {
             stop();
-            trial = new Trial(current, levels, nowNanos + BRIEF_PAUSE_NANOS);
+            trial = new Trial(current, levels, nowNanos);
             open = trial;
             pacer.pause(true);
             trial.start();
@@ -71,6 +84,8 @@ public final class LevelTrials {
             pacer.pause(false);
         } else if (trial != null && trial.pausesBriefly() && nowNanos - trial.pauseEndNanos >= 0) {
             pacer.pause(false);
+        } else if (trial != null) {
+            trial.limitTables(nowNanos);
         }
     }
 
@@ -81,7 +96,7 @@ public final class LevelTrials {
                 : otherNanos;
     }
 
-    /** Whether commands wait while the database tries a migration. */
+    /** Whether commands wait while the state machine tries a migration. */
     boolean holdsCommands() {
         Trial trial = open;
         return trial != null && trial.hasWork && !trial.outcome.isDone() && pacer.isPaused();
@@ -105,13 +120,26 @@ public final class LevelTrials {
         private final Levels levels;
         private final CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
         private final long pauseEndNanos;
+        private long tablesStartNanos;
+        private volatile boolean triesTables;
         private volatile boolean hasWork;
         private volatile boolean allowsCommands;
 
-        private Trial(GroupState current, Levels levels, long pauseEndNanos) {
+        private Trial(GroupState current, Levels levels, long nowNanos) {
             this.current = current;
             this.levels = levels;
-            this.pauseEndNanos = pauseEndNanos;
+            pauseEndNanos = nowNanos + BRIEF_PAUSE_NANOS;
+            tablesStartNanos = nowNanos;
+        }
+
+        private void limitTables(long nowNanos) {
+            if (!triesTables) {
+                tablesStartNanos = nowNanos;
+            } else if (nowNanos - tablesStartNanos >= TimeUnit.SECONDS.toNanos(MAX_TABLE_TRIAL_SECONDS)
+                    && !outcome.isDone()) {
+                end(Optional.of(new TimeoutException("levelChanged did not end within " + MAX_TABLE_TRIAL_SECONDS
+                        + " seconds; fill a large table with batches of commands instead")));
+            }
         }
 
         private boolean holdsFor(GroupState latest) {
@@ -143,13 +171,22 @@ public final class LevelTrials {
             if (outcome.isDone()) {
                 return false;
             }
-            machine.levelTrial(current.levels().application(), levels.application())
+            int from = current.levels().application();
+            if (!(machine instanceof DurableStateMachine database)) {
+                hasWork = true;
+                triesTables = true;
+                wake.run();
+                apply.tryLevel(from, scope(), outcome::isDone); // an exception fails the read, and so the trial
+                end(Optional.empty());
+                return true;
+            }
+            database.levelTrial(from, levels.application())
                     .ifPresentOrElse(
                             work -> {
                                 hasWork = true;
                                 allowsCommands = work instanceof UnpausedTrial;
                                 wake.run();
-                                background.execute(() -> runUntilAbandoned(work));
+                                background.runTrial(() -> runUntilAbandoned(work));
                             },
                             () -> end(Optional.empty()));
             return true;
@@ -169,8 +206,7 @@ public final class LevelTrials {
         }
 
         private void run(Runnable work) {
-            ApplyScope.Saved outer =
-                    new ApplyScope.Saved(levels.library(), current.valueFormat(), levels.application()).enter();
+            ApplyScope.Saved outer = scope().enter();
             try {
                 work.run();
                 end(Optional.empty());
@@ -179,6 +215,10 @@ public final class LevelTrials {
             } finally {
                 outer.enter();
             }
+        }
+
+        private ApplyScope.Saved scope() {
+            return new ApplyScope.Saved(levels.library(), current.valueFormat(), levels.application());
         }
 
         private void end(Optional<Throwable> failure) {

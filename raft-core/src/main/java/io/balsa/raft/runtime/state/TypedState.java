@@ -1,0 +1,36 @@
+package io.balsa.raft.runtime.state;
+
+import io.balsa.raft.StateMachine;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The node's view of a typed state machine's tables and state. It is not an interface of the state machine, whose methods would then be
+ * exported.
+ */
+public abstract class TypedState {
+
+    private static volatile Function<StateMachine, Optional<TypedState>> finder = machine -> Optional.empty();
+
+    protected TypedState() {}
+
+    /** Called once, before the first typed state machine exists. */
+    public static void findWith(Function<StateMachine, Optional<TypedState>> function) {
+        finder = function;
+    }
+
+    /** Empty for another kind of state machine, and for a wrapper. A wrapped state machine joins the scope in its first change. */
+    static Optional<TypedState> of(StateMachine machine) {
+        return finder.apply(machine);
+    }
+
+    /** From now on, only the changes of this scope may write the tables. */
+    protected abstract void join(ChangeScope scope);
+
+    protected abstract boolean hasTables();
+
+    /** Replaces the declared state with a copy, in a change that is undone. */
+    protected abstract void useCopyOfState();
+
+    protected abstract void levelChanged(int from, int to);
+}

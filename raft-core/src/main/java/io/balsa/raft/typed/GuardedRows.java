@@ -1,0 +1,197 @@
+package io.balsa.raft.typed;
+
+import io.balsa.raft.runtime.state.ChangeScope;
+import io.balsa.raft.table.KeyRange;
+import io.balsa.raft.table.RowTree;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The encoded rows of one table. Thread-safe: a write leaves its undo step with its change, and other threads see that change's writes only
+ * once it has ended (ADR 195).
+ */
+final class GuardedRows<K extends Comparable<? super K>> {
+
+    private static final int MIN_READ_ATTEMPTS = 3;
+    private static final long READ_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final String table;
+    private final RowTree<K, byte[]> tree = new RowTree<>();
+
+    // It is held for one operation on the tree. A thread that blocked on it would seem to wait for a helper thread.
+    private final AtomicBoolean locked = new AtomicBoolean();
+
+    // The change that wrote last. Guarded by the lock.
+    private @Nullable ChangeScope writer;
+    private long writtenIn;
+
+    GuardedRows(String table) {
+        this.table = table;
+    }
+
+    /** For the testkit, which reads on the apply thread. */
+    RowTree<K, byte[]> unguarded() {
+        return tree;
+    }
+
+    long size() {
+        lock();
+        long size = tree.size();
+        unlock();
+        return size;
+    }
+
+    /** Stale on a thread that does not work for the writer. */
+    long changes() {
+        return tree.changes();
+    }
+
+    byte @Nullable [] get(K key) {
+        lockToRead();
+        try {
+            return tree.get(key);
+        } finally {
+            unlock();
+        }
+    }
+
+    Map.@Nullable Entry<K, byte[]> row(K key) {
+        return read(() -> tree.row(key));
+    }
+
+    RowTree<K, byte[]> capture() {
+        return read(tree::capture);
+    }
+
+    Map.@Nullable Entry<K, byte[]> first(KeyRange<K> range) {
+        return read(() -> {
+            Iterator<Map.Entry<K, byte[]>> rows = tree.scan(range, Map::entry);
+            return rows.hasNext() ? rows.next() : null;
+        });
+    }
+
+    /** After a write, the iterator continues behind the key that it returned last. */
+    Iterator<Map.Entry<K, byte[]>> follow(KeyRange<K> range) {
+        Iterator<Map.Entry<K, byte[]>> rows = tree.scan(range, Map::entry);
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return read(rows::hasNext);
+            }
+
+            @Override
+            public Map.Entry<K, byte[]> next() {
+                return read(rows::next);
+            }
+        };
+    }
+
+    /** Returns whether the key is new. */
+    boolean put(@Nullable ChangeScope scope, K key, byte[] row) {
+        lock();
+        try {
+            if (scope == null || !beginWrite(scope)) {
+                return tree.put(key, row);
+            }
+            byte[] old = tree.exchange(key, row);
+            scope.onUndo(() -> undo(key, old));
+            return old == null;
+        } finally {
+            unlock();
+        }
+    }
+
+    /** Returns whether the key was present. */
+    boolean remove(@Nullable ChangeScope scope, K key) {
+        lock();
+        try {
+            Map.Entry<K, byte[]> old = tree.row(key);
+            if (old != null && scope != null && beginWrite(scope)) {
+                scope.onUndo(() -> undo(old.getKey(), old.getValue()));
+            }
+            return old != null && tree.remove(key);
+        } finally {
+            unlock();
+        }
+    }
+
+    /** Replaces all rows. The other tree must not be changed afterwards. */
+    void replace(@Nullable ChangeScope scope, RowTree<K, byte[]> rows) {
+        lock();
+        try {
+            if (scope != null && beginWrite(scope)) {
+                undoToCapture(scope);
+            }
+            tree.adopt(rows);
+        } finally {
+            unlock();
+        }
+    }
+
+    /** Returns whether the write needs an undo step of its own. One capture undoes a whole change that is sure to be discarded. */
+    private boolean beginWrite(ChangeScope scope) {
+        long change = scope.change();
+        if (!scope.equals(writer) || writtenIn != change) {
+            writer = scope;
+            writtenIn = change;
+            if (scope.discardsWrites()) {
+                undoToCapture(scope);
+            }
+        }
+        return scope.needsUndoStep() && !scope.discardsWrites();
+    }
+
+    private void undoToCapture(ChangeScope scope) {
+        RowTree<K, byte[]> before = tree.capture();
+        scope.onUndo(() -> replace(null, before));
+    }
+
+    private void undo(K key, byte @Nullable [] old) {
+        var unused = old == null ? remove(null, key) : put(null, key, old);
+    }
+
+    private <T extends @Nullable Object> T read(Supplier<T> reader) {
+        lockToRead();
+        try {
+            return reader.get();
+        } finally {
+            unlock();
+        }
+    }
+
+    /** Waits for a change that has written rows, unless this thread works for that change. */
+    private void lockToRead() {
+        long startNanos = 0;
+        for (int attempt = 0; ; attempt++) {
+            lock();
+            ChangeScope scope = writer;
+            long change = writtenIn;
+            if (scope == null || !scope.isForeign(change)) {
+                return;
+            }
+            unlock();
+            if (attempt == 0) {
+                startNanos = System.nanoTime();
+            } else if (attempt >= MIN_READ_ATTEMPTS && System.nanoTime() - startNanos > READ_PATIENCE_NANOS) {
+                throw new IllegalStateException("table " + table + " is read outside a query while commands keep"
+                        + " writing it; read it in a query, or let a query return the stream of a range");
+            }
+            var unused = scope.includesThread(change);
+        }
+    }
+
+    @SuppressWarnings("ThreadPriorityCheck") // yielding only helps a holder that has lost its CPU
+    private void lock() {
+        while (!locked.compareAndSet(false, true)) {
+            Thread.yield();
+        }
+    }
+
+    private void unlock() {
+        locked.setRelease(false);
+    }
+}

@@ -1,0 +1,118 @@
+package io.balsa.raft.typed;
+
+import io.balsa.raft.table.KeyRange;
+import io.balsa.raft.table.KeyRange.Bound;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/**
+ * A range of a table's keys, with a direction. {@link StateTable#range} gives the whole table, and each bound narrows the range. A range is
+ * immutable, holds no rows, and can be scanned many times.
+ *
+ * <pre>{@code
+ * List<String> page = files.range().startingWith("photos/").above(lastKey).keys().limit(100).toList();
+ * Optional<Map.Entry<Long, Order>> latest = orders.range().reversed().first();
+ * }</pre>
+ *
+ * <p>A scan begins with the call of {@link #iterator}, {@link #stream} or {@link #keys}, and takes its keys from the table as it is then. It
+ * therefore always ends, whatever its loop adds. If the command that began the scan replaces or removes a row that is still to come, the scan
+ * gives the new value or skips the row. Later commands do not affect a scan, so a query may return a stream that another thread consumes.
+ * Until then, the heap keeps the old version of each row that changes.
+ *
+ * @param <K> keys, in their natural order
+ * @param <V> values
+ */
+public final class TableRange<K extends Comparable<? super K>, V> implements Iterable<Map.Entry<K, V>> {
+
+    private final StateTable<K, V> table;
+    private final KeyRange<K> keys;
+
+    TableRange(StateTable<K, V> table, KeyRange<K> keys) {
+        this.table = table;
+        this.keys = keys;
+    }
+
+    /** The part whose keys are equal to this key or greater. */
+    public TableRange<K, V> atLeast(K key) {
+        return new TableRange<>(table, keys.above(including(key)));
+    }
+
+    /** The part whose keys are greater than this key. */
+    public TableRange<K, V> above(K key) {
+        return new TableRange<>(table, keys.above(excluding(key)));
+    }
+
+    /** The part whose keys are equal to this key or less. */
+    public TableRange<K, V> atMost(K key) {
+        return new TableRange<>(table, keys.below(including(key)));
+    }
+
+    /** The part whose keys are less than this key. */
+    public TableRange<K, V> below(K key) {
+        return new TableRange<>(table, keys.below(excluding(key)));
+    }
+
+    private Bound<K> including(K key) {
+        return new Bound<>(Objects.requireNonNull(key, "key"), /* inclusive= */ true);
+    }
+
+    private Bound<K> excluding(K key) {
+        return new Bound<>(Objects.requireNonNull(key, "key"), /* inclusive= */ false);
+    }
+
+    /**
+     * The part whose keys start with this text.
+     *
+     * @throws IllegalArgumentException if the table's keys are not strings
+     */
+    @SuppressWarnings("unchecked") // the prefix shows that the keys are strings
+    public TableRange<K, V> startingWith(K prefix) {
+        if (!(Objects.requireNonNull(prefix, "prefix") instanceof String text)) {
+            throw new IllegalArgumentException("only a string can be a prefix, not a "
+                    + prefix.getClass().getName() + "; give the range a lower and an upper bound instead");
+        }
+        int last = text.length() - 1;
+        while (last >= 0 && text.charAt(last) == Character.MAX_VALUE) {
+            last--;
+        }
+        TableRange<K, V> open = atLeast(prefix);
+        return last < 0 ? open : open.below((K) (text.substring(0, last) + (char) (text.charAt(last) + 1)));
+    }
+
+    /** The same keys in the opposite order. Bounds keep their meaning. */
+    public TableRange<K, V> reversed() {
+        return new TableRange<>(table, keys.reversed());
+    }
+
+    /** The first row in this range's order, or empty if the range has none. */
+    public Optional<Map.Entry<K, V>> first() {
+        return table.first(keys);
+    }
+
+    /** Begins a scan of the rows. Each is decoded when it is reached. The entries and the iterator are read-only. */
+    @Override
+    public Iterator<Map.Entry<K, V>> iterator() {
+        return table.scanRows(keys);
+    }
+
+    /** Begins a scan of the rows, as {@link #iterator} does. */
+    public Stream<Map.Entry<K, V>> stream() {
+        return streamOf(iterator());
+    }
+
+    /** Begins a scan of the keys, which decodes no value. */
+    public Stream<K> keys() {
+        return streamOf(table.scanKeys(keys));
+    }
+
+    private static <T> Stream<T> streamOf(Iterator<T> scan) {
+        return StreamSupport.stream(
+                Spliterators.spliteratorUnknownSize(scan, Spliterator.ORDERED | Spliterator.NONNULL), false);
+    }
+}

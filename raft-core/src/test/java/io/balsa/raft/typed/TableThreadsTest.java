@@ -1,0 +1,201 @@
+package io.balsa.raft.typed;
+
+import static io.balsa.raft.typed.TableMachines.restored;
+import static io.balsa.raft.typed.TableMachines.saved;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.Command;
+import io.balsa.raft.CommandFailedException;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.transport.LocalNetwork;
+import io.balsa.raft.typed.TableMachines.Bare;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The table of a running node, as other threads than the apply thread use it. */
+class TableThreadsTest {
+
+    private static final String OUTSIDE = "table rows is written outside a command";
+
+    private static final class Machine extends Bare {
+        final StateTable<Long, Long> rows = declareTable("rows", Codec.int64(), Codec.int64());
+        final State<Long> counter = state(0L, Codec.int64());
+        volatile Runnable next = () -> {};
+
+        @Override
+        protected String execute(String command) {
+            next.run();
+            return command;
+        }
+    }
+
+    private final Machine machine = new Machine();
+    private final StateTable<Long, Long> rows = machine.rows;
+    private final LocalNetwork network = new LocalNetwork(1);
+    private final AtomicBoolean mayEnd = new AtomicBoolean();
+    private final RaftNode node = RaftNode.builder()
+            .cluster("tables")
+            .id(1)
+            .member(1, "a")
+            .stateMachine(machine)
+            .storage(new MemoryStorage())
+            .transport(network.transport())
+            .build();
+
+    @BeforeEach
+    void start() {
+        node.start();
+        node.awaitLeader().join();
+        propose(() -> LongStream.range(0, 200).forEach(key -> rows.put(key, 1L)))
+                .join();
+    }
+
+    @AfterEach
+    void close() {
+        mayEnd.set(true);
+        node.close();
+        network.close();
+    }
+
+    private CompletableFuture<Applied> propose(Runnable command) {
+        machine.next = command;
+        return node.propose(new byte[0]);
+    }
+
+    private static long sum(Stream<Map.Entry<Long, Long>> scan) {
+        return scan.mapToLong(Map.Entry::getValue).sum();
+    }
+
+    private static void fail() {
+        throw new CommandFailedException(1, "refused", null);
+    }
+
+    @Test
+    void idleTableCanBeReadButNotWritten() throws IOException {
+        byte[] snapshot = saved(machine);
+        machine.next = () -> rows.remove(1L);
+
+        assertThatThrownBy(() -> rows.put(1L, 2L)).hasMessageStartingWith(OUTSIDE);
+        assertThatThrownBy(() -> rows.remove(1L)).hasMessageStartingWith(OUTSIDE);
+        assertThatThrownBy(() -> restored(machine, snapshot)).hasMessageStartingWith(OUTSIDE);
+        assertThatThrownBy(() -> machine.apply(new Command(9, 1, ByteBuffer.allocate(0))))
+                .hasMessageStartingWith(OUTSIDE);
+
+        assertThat(rows.get(1L)).contains(1L);
+        assertThat(rows).hasSize(200);
+    }
+
+    @Test
+    void tableOfAClosedNodeIsAnOrdinaryObject() {
+        node.close();
+
+        assertThat(rows.remove(1L)).isTrue();
+    }
+
+    @Test
+    void scanOnAnotherThreadKeepsTheStateAtItsStart() {
+        Iterator<Map.Entry<Long, Long>> iterator = rows.iterator();
+        Stream<Map.Entry<Long, Long>> stream =
+                node.read(ReadPolicy.LINEARIZABLE, () -> rows.range().stream()).join();
+
+        propose(() -> rows.range().keys().forEach(rows::remove)).join();
+
+        assertThat(iterator).toIterable().hasSize(200);
+        assertThat(sum(stream)).isEqualTo(200);
+        assertThat(rows.size()).isZero();
+    }
+
+    @Test
+    void otherThreadsNeitherSeeNorJoinARunningCommand() throws Exception {
+        CompletableFuture<Applied> command = propose(() -> {
+            rows.remove(1L);
+            while (!mayEnd.get()) {
+                Thread.onSpinWait();
+            }
+            fail();
+        });
+        await().until(() -> rows.size() == 199);
+        FutureTask<Boolean> read = startWaiting(() -> rows.contains(1L));
+        FutureTask<Long> scan = startWaiting(() -> sum(rows.range().stream()));
+        FutureTask<Boolean> write = startWaiting(() -> rows.remove(2L));
+
+        mayEnd.set(true);
+
+        assertThatThrownBy(command::join).hasRootCauseInstanceOf(CommandFailedException.class);
+        assertThat(read.get()).isTrue();
+        assertThat(scan.get()).isEqualTo(200);
+        assertThatThrownBy(write::get).hasMessageContaining(OUTSIDE);
+    }
+
+    private static <T> FutureTask<T> startWaiting(Callable<T> work) {
+        FutureTask<T> task = new FutureTask<>(work);
+        Thread thread = new Thread(task);
+        thread.start();
+        await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+        return task;
+    }
+
+    @Test
+    void parallelStreamReadsAndWritesForItsCommand() {
+        Runnable doubling = () -> {
+            rows.put(0L, 5L);
+            LongStream.range(0, 200)
+                    .parallel()
+                    .mapToObj(key -> Map.entry(key, 2 * rows.get(key).orElseThrow()))
+                    .forEachOrdered(row -> rows.put(row.getKey(), row.getValue()));
+        };
+
+        propose(doubling).join();
+
+        assertThat(sum(rows.range().stream())).isEqualTo(10 + 2 * 199);
+    }
+
+    @Test
+    void writesOfAThreadForWhichTheCommandWaitsAreUndoneToo() {
+        CompletableFuture<Applied> command = propose(() -> {
+            rows.remove(0L);
+            CompletableFuture.runAsync(
+                            () -> machine.counter.set(rows.put(0L, 7L) && rows.remove(1L) ? 1L : 2L),
+                            task -> new Thread(task).start())
+                    .join();
+            throw new CommandFailedException(1, "set to " + machine.counter.get(), null);
+        });
+
+        assertThatThrownBy(command::join).hasRootCauseMessage("set to 1");
+        assertThat(sum(rows.range().stream())).isEqualTo(200);
+        assertThat(machine.counter.get()).isZero();
+    }
+
+    @Test
+    void everyScanBesideTransfersFindsTheSameTotal() {
+        machine.next = () -> {
+            long from = machine.counter.set(machine.counter.get() + 1) * 7 % 200;
+            rows.put(from, rows.get(from).orElseThrow() - 1);
+            rows.put(199 - from, rows.get(199 - from).orElseThrow() + 1);
+        };
+
+        for (int round = 0; round < 100; round++) {
+            CompletableFuture<?>[] transfers =
+                    Stream.generate(() -> node.propose(new byte[0])).limit(20).toArray(CompletableFuture[]::new);
+            do {
+                assertThat(sum(rows.range().stream())).isEqualTo(200);
+            } while (!transfers[19].isDone());
+        }
+    }
+}
