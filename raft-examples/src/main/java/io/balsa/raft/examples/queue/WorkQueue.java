@@ -20,8 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /**
  * The replicated queue. Each unfinished job is in {@code jobs}, and either in {@code ready} or, while it is delayed or claimed, in
@@ -77,8 +75,9 @@ final class WorkQueue extends TimedTypedStateMachine<Change, Reply, Table, Rows>
                 job = Optional.of(add(new Job(submit.id(), submit.payload(), 0, now() + submit.delayMillis())));
             }
         } else if (change instanceof Claim claim) {
-            job = first(ready)
-                    .flatMap(slot -> jobs.get(slot.id()))
+            job = ready.range()
+                    .first()
+                    .flatMap(row -> jobs.get(row.getKey().id()))
                     .map(this::remove)
                     .map(old -> add(new Job(old.id(), old.payload(), old.attempt() + 1, now() + claim.leaseMillis())));
         } else if (change instanceof Complete complete) {
@@ -94,13 +93,14 @@ final class WorkQueue extends TimedTypedStateMachine<Change, Reply, Table, Rows>
 
     @Override
     public long nextDeadline() {
-        return first(timers).map(Slot::time).orElse(NO_DEADLINE);
+        return timers.range().first().map(row -> row.getKey().time()).orElse(NO_DEADLINE);
     }
 
     @Override
     protected void expire() {
         for (int row = 0; row < BATCH_ROWS && nextDeadline() <= now(); row++) {
-            Job job = remove(first(timers).flatMap(slot -> jobs.get(slot.id())).orElseThrow());
+            Job job = remove(
+                    jobs.get(timers.range().first().orElseThrow().getKey().id()).orElseThrow());
             boolean goesFirst = job.attempt() > 0 && ApplicationLevel.current() >= 2;
             add(goesFirst ? job.at(0) : job);
         }
@@ -114,7 +114,7 @@ final class WorkQueue extends TimedTypedStateMachine<Change, Reply, Table, Rows>
             case OUTBOX ->
                 new Rows(
                         outbox.size(),
-                        rowsOf(outbox)
+                        outbox.range().stream()
                                 .limit(BATCH_ROWS)
                                 .map(Map.Entry::getValue)
                                 .toList());
@@ -132,14 +132,6 @@ final class WorkQueue extends TimedTypedStateMachine<Change, Reply, Table, Rows>
         ready.remove(job.slot());
         timers.remove(job.slot());
         return job;
-    }
-
-    private static Optional<Slot> first(StateTable<Slot, String> index) {
-        return rowsOf(index).findFirst().map(Map.Entry::getKey);
-    }
-
-    private static <V> Stream<Map.Entry<Slot, V>> rowsOf(StateTable<Slot, V> table) {
-        return StreamSupport.stream(table.spliterator(), false);
     }
 
     private static void checkId(String id) {

@@ -27,6 +27,11 @@ final class MigratingStock extends TypedStateMachine<Stock.Change, Boolean, Stri
         }
     }
 
+    @Override
+    protected boolean wantsFullTrial() {
+        return true;
+    }
+
     private boolean usesTable() {
         return ApplicationLevel.current() >= 2;
     }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** A command stores an order and returns its id. A query returns up to 100 orders, from an id on. */
-final class Orders extends TypedStateMachine<Orders.Order, Long, Long, Orders.Found> {
+class Orders extends TypedStateMachine<Orders.Order, Long, Long, Orders.Found> {
 
     record Order(String customer, long cents) {}
 
@@ -36,12 +36,7 @@ final class Orders extends TypedStateMachine<Orders.Order, Long, Long, Orders.Fo
     @Override
     protected Found read(Long firstId) {
         Map<Long, Order> found = new TreeMap<>();
-        for (var row : orders.from(firstId)) {
-            found.put(row.getKey(), row.getValue());
-            if (found.size() == 100) {
-                break;
-            }
-        }
+        orders.range().atLeast(firstId).stream().limit(100).forEach(row -> found.put(row.getKey(), row.getValue()));
         return new Found(found);
     }
 }

@@ -43,21 +43,15 @@ final class Reservations extends TimedTypedStateMachine<Reservations.Reserve, Bo
 
     @Override
     public long nextDeadline() {
-        return byTime.size() == 0
-                ? NO_DEADLINE
-                : byTime.iterator().next().getKey().time();
+        return byTime.range().first().map(row -> row.getKey().time()).orElse(NO_DEADLINE);
     }
 
     @Override
     protected void expire() {
-        for (var row : byTime) {
-            Due due = row.getKey();
-            if (due.time() > now()) {
-                break;
-            }
+        byTime.range().keys().takeWhile(due -> due.time() <= now()).forEach(due -> {
             byTime.remove(due);
             deadlines.remove(due.seat());
-        }
+        });
     }
 
     @Override

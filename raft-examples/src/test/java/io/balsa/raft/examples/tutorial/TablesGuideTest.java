@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
@@ -55,6 +56,8 @@ class TablesGuideTest {
     @Test
     void guideShowsOnlyCompiledCode() {
         String compiled = Page.words(Page.source("test", "tutorial/Orders.java")
+                + Page.source("test", "tutorial/FileSizes.java")
+                + Page.source("test", "tutorial/FileSizesTest.java")
                 + Page.source("test", "tutorial/MigratingStock.java")
                 + Page.source("test", "tutorial/GradualStock.java"));
 
@@ -176,11 +179,40 @@ class TablesGuideTest {
     }
 
     @Nested
+    class WithTheTrial {
+
+        @RegisterExtension
+        final RaftCluster<MigratingStock> cluster =
+                RaftCluster.of(3, MigratingStock::new).customize(builder -> builder.applicationLevels(1, 2));
+
+        @Test
+        void migrationThatEmptiesItsMapInPlaceLosesNoCount() {
+            Stock.PROTOCOL
+                    .client(cluster)
+                    .propose(new Stock.Change("apples", 5))
+                    .join();
+
+            cluster.node(cluster.leader())
+                    .features()
+                    .activate(new Levels(Levels.LATEST_LIBRARY, 2))
+                    .join();
+
+            assertThat(Stream.of(1, 2, 3).map(id -> cluster.inspect(id, stock -> stock.read("apples"))))
+                    .containsOnly(5L);
+        }
+    }
+
+    @Nested
     @Tag("long")
     class WithTheOperatorsTool {
 
         @RegisterExtension
-        final RaftCluster<Orders> cluster = RaftCluster.of(3, Orders::new);
+        final RaftCluster<Orders> cluster = RaftCluster.byId(3, id -> new Orders() {
+            @Override
+            protected Long execute(Order order) {
+                return super.execute(id == 3 && order.cents() == 0 ? ORDER : order);
+            }
+        });
 
         private final List<RaftEndpoint> endpoints = new ArrayList<>();
 
@@ -201,9 +233,7 @@ class TablesGuideTest {
         void verifyNamesTheTableThatDiffers() {
             balsa("verify", "--cluster", urls()).succeeded();
 
-            cluster.inspect(1, orders -> orders.execute(ORDER));
-            cluster.inspect(2, orders -> orders.execute(ORDER));
-            cluster.inspect(3, orders -> orders.execute(new Order("ada", 451)));
+            Orders.PROTOCOL.client(cluster).propose(new Order("ada", 0)).join();
             Result result = balsa("verify", "--cluster", urls());
 
             assertThat(result.exitCode()).isNotZero();
