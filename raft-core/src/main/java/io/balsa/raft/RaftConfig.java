@@ -116,6 +116,17 @@ public final class RaftConfig {
         return set.maxQueueDelay;
     }
 
+    /**
+     * How much work a leader keeps in its log for the state machine, as the time that applying it should take. Further commands wait
+     * before the log. Raise it if a database's commits get cheaper per command only in long transactions. Reads under load then wait
+     * longer. Above the default, a node counts as lagging only from four times this value, and its state machine as stalled only from
+     * 20 times, even if {@link #silenceThreshold} is shorter. Elections and the detection of a dead leader do not depend on it. Use the
+     * same value on all nodes. Default a quarter of the election timeout, range 1 ms to 10 min.
+     */
+    public Duration applyWindow() {
+        return set.applyWindow();
+    }
+
     /** How many reads may wait on this node; more are refused. Default 65536, at least 1. */
     public int maxPendingReads() {
         return set.maxPendingReads;
@@ -207,7 +218,8 @@ public final class RaftConfig {
      * How long a peer may be silent before the leader suspects that it is gone, and reports it. Also how long a thread
      * of this node may spend on one step, such as one command, before {@link RaftNode#health} reports a stall and a leader
      * transfers leadership. A node that lags by this much is not ready, and a leader that is slow for this long transfers
-     * leadership to a faster voter. These limits on the node itself are never shorter than the election timeout.
+     * leadership to a faster voter. These limits on the node itself are never shorter than the election timeout, and a raised
+     * {@link #applyWindow} can lengthen those on its state machine.
      * Default 5 election timeouts, at least one heartbeat interval, at most a day.
      */
     public Duration silenceThreshold() {
@@ -364,6 +376,12 @@ public final class RaftConfig {
         /** Sets {@link RaftConfig#maxQueueDelay}. */
         public Builder maxQueueDelay(Duration maxQueueDelay) {
             set.maxQueueDelay = Objects.requireNonNull(maxQueueDelay, "maxQueueDelay");
+            return this;
+        }
+
+        /** Sets {@link RaftConfig#applyWindow}. */
+        public Builder applyWindow(Duration applyWindow) {
+            set.applyWindow = Objects.requireNonNull(applyWindow, "applyWindow");
             return this;
         }
 

@@ -16,11 +16,13 @@ final class RaftSettings implements Cloneable {
 
     private static final Duration MIN_HEARTBEAT = Duration.ofMillis(1);
     private static final Duration DEFAULT_HEARTBEAT = Duration.ofMillis(100);
+    private static final Duration MIN_WINDOW = Duration.ofMillis(1);
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(10);
     private static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration MAX_PATIENCE = Duration.ofDays(1);
     private static final double MAX_DRIFT = 0.5;
     private static final int TIMEOUTS_OF_PATIENCE = 5;
+    private static final int WINDOWS_PER_TIMEOUT = 4;
     private static final int DERIVED = Integer.MIN_VALUE; // not set: a part of the memory budget
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
@@ -40,6 +42,10 @@ final class RaftSettings implements Cloneable {
     long maxInflightBytes = DERIVED;
     long maxPendingBytes = DERIVED;
     Duration maxQueueDelay = Duration.ZERO;
+
+    @Nullable
+    Duration applyWindow;
+
     int maxPendingReads = 65536;
     long maxInboxBytes = DERIVED;
     long logCacheBytes = DERIVED;
@@ -81,6 +87,11 @@ final class RaftSettings implements Cloneable {
     /** Five election timeouts, if not set. */
     Duration silenceThreshold() {
         return silenceThreshold == null ? patience() : silenceThreshold;
+    }
+
+    /** A quarter of the election timeout, if not set. */
+    Duration applyWindow() {
+        return applyWindow == null ? Duration.ofNanos(electionTimeout.toNanos() / WINDOWS_PER_TIMEOUT) : applyWindow;
     }
 
     Duration heartbeatInterval() {
@@ -149,6 +160,9 @@ final class RaftSettings implements Cloneable {
                 Math.max(1, Math.min(KIB, maxCommandBytes)),
                 Long.MAX_VALUE);
         range(problems, "maxQueueDelay", maxQueueDelay, Duration.ZERO, MAX_PATIENCE);
+        if (applyWindow != null) { // the default is wrong only if the election timeout is
+            range(problems, "applyWindow", applyWindow, MIN_WINDOW, MAX_TIMEOUT);
+        }
         range(problems, "maxPendingReads", maxPendingReads, 1, Integer.MAX_VALUE);
         range(problems, "maxInboxBytes", maxInboxBytes, 2L * longestMessage(), Long.MAX_VALUE);
         range(problems, "logCacheBytes", logCacheBytes, Math.max(KIB, maxBatchBytes), Long.MAX_VALUE);
@@ -196,6 +210,7 @@ final class RaftSettings implements Cloneable {
         values.put("maxInflightBytes", maxInflightBytes);
         values.put("maxPendingBytes", maxPendingBytes);
         values.put("maxQueueDelay", maxQueueDelay);
+        values.put("applyWindow", applyWindow());
         values.put("maxPendingReads", maxPendingReads);
         values.put("maxInboxBytes", maxInboxBytes);
         values.put("logCacheBytes", logCacheBytes);

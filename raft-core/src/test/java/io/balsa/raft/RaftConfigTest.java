@@ -30,7 +30,8 @@ class RaftConfigTest {
                                 + " checkQuorum=true, maxCommandBytes=1048576, maxBatchBytes=1048576,"
                                 + " batching=BatchConfig[maxCommands=1000, maxBytes=262144, maxDelay=PT0S],"
                                 + " pipelining=PipelineConfig[maxMessages=256, maxEntries=1000000],"
-                                + " maxInflightBytes=16777216, maxPendingBytes=67108864, maxQueueDelay=PT0S, maxPendingReads=65536,"
+                                + " maxInflightBytes=16777216, maxPendingBytes=67108864, maxQueueDelay=PT0S,"
+                                + " applyWindow=PT0.25S, maxPendingReads=65536,"
                                 + " maxInboxBytes=67108864, logCacheBytes=16777216, memoryBudget=352321536, idleStrategy=PARK,"
                                 + " snapshots=SnapshotConfig[everyEntries=unset, everyBytes=unset,"
                                 + " trailingEntries=unset, pieceBytes=1048576, bytesPerSecond=67108864, compress=false, minLogPercent=unset],"
@@ -113,6 +114,10 @@ class RaftConfigTest {
                 wrong(
                         "leaseReads is true but needs checkQuorum, which is false",
                         it -> it.leaseReads(true).checkQuorum(false)),
+                wrong("applyWindow is PT0S but must be from PT0.001S to PT10M", it -> it.applyWindow(Duration.ZERO)),
+                wrong(
+                        "applyWindow is PT10M0.001S but must be from PT0.001S to PT10M",
+                        it -> it.applyWindow(millis(600_001))),
                 wrong("maxSyncDelay is PT0.999S but must be from PT1S to PT24H", it -> it.maxSyncDelay(millis(999))),
                 wrong(
                         "maxSyncDelay is PT24H0.001S but must be from PT1S to PT24H",
@@ -249,6 +254,7 @@ class RaftConfigTest {
                 .maxInflightBytes(2004)
                 .maxPendingBytes(2005)
                 .maxQueueDelay(millis(700))
+                .applyWindow(millis(800))
                 .maxPendingReads(2006)
                 .maxInboxBytes(9_000_000)
                 .logCacheBytes(2007)
@@ -279,7 +285,8 @@ class RaftConfigTest {
                         + " preVote=false, checkQuorum=false, maxCommandBytes=2001, maxBatchBytes=2002,"
                         + " batching=BatchConfig[maxCommands=1001, maxBytes=1002, maxDelay=PT0.103S],"
                         + " pipelining=PipelineConfig[maxMessages=1004, maxEntries=1005],"
-                        + " maxInflightBytes=2004, maxPendingBytes=2005, maxQueueDelay=PT0.7S, maxPendingReads=2006,"
+                        + " maxInflightBytes=2004, maxPendingBytes=2005, maxQueueDelay=PT0.7S,"
+                        + " applyWindow=PT0.8S, maxPendingReads=2006,"
                         + " maxInboxBytes=9000000, logCacheBytes=2007, memoryBudget=9000001, idleStrategy=SPIN,"
                         + " snapshots=SnapshotConfig[everyEntries=3001, everyBytes=3002, trailingEntries=3003,"
                         + " pieceBytes=3004, bytesPerSecond=3005, compress=true, minLogPercent=unset], leaseReads=false,"

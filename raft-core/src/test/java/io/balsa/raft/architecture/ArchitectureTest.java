@@ -118,10 +118,10 @@ final class ArchitectureTest {
     /** Allowed imports between the runtime's subpackages. Its root may import all but the host, which alone may import the root. */
     private static final Map<String, Set<String>> RUNTIME_MAY_SEE = Map.ofEntries(
             Map.entry("agent", Set.of()),
-            Map.entry("host", Set.of("root", "agent", "telemetry", "health")),
+            Map.entry("host", Set.of("root", "agent", "telemetry", "health", "pacing")),
             Map.entry("request", Set.of("agent")),
             Map.entry("telemetry", Set.of("agent")),
-            Map.entry("health", Set.of("agent")),
+            Map.entry("health", Set.of("agent", "pacing")),
             Map.entry("snapshot", Set.of("agent")),
             Map.entry("log", Set.of("agent", "snapshot")),
             Map.entry("state", Set.of("request", "snapshot")),

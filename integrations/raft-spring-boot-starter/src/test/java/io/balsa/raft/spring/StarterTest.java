@@ -144,6 +144,7 @@ class StarterTest {
         node(
                         "balsa.config.electionTimeout=1.5s",
                         "balsa.config.max-queue-delay=750ms",
+                        "balsa.config.apply-window=2s",
                         "balsa.config.results-version=7",
                         "balsa.config.max-command-bytes=64KiB",
                         "balsa.config.lease-reads=on",
@@ -156,6 +157,7 @@ class StarterTest {
                     RaftConfig config = context.getBean(RaftConfig.class);
                     assertThat(config.electionTimeout()).hasMillis(1500);
                     assertThat(config.maxQueueDelay()).hasMillis(750);
+                    assertThat(config.applyWindow()).hasSeconds(2);
                     assertThat(config.resultsVersion()).isEqualTo(7);
                     assertThat(config.maxCommandBytes()).isEqualTo(65_536);
                     assertThat(config.leaseReads()).isTrue();

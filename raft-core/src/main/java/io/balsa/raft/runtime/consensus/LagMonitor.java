@@ -8,6 +8,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.health.CatchUpMonitor;
+import io.balsa.raft.runtime.pacing.LagLimits;
 import io.balsa.raft.runtime.state.Quarantine;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class LagMonitor implements Duty {
     private final ReadProbe reads;
     private final Quarantine quarantine;
     private final Clock clock;
-    private final long timeoutNanos;
+    private final LagLimits limits;
     private final long thresholdNanos;
     private final long recoveredIndex;
     private final IndexAges unapplied = new IndexAges();
@@ -42,7 +43,7 @@ public final class LagMonitor implements Duty {
     private boolean stuck;
     private volatile boolean cannotCommit;
 
-    /** @param thresholdNanos the lag that health reports */
+    /** @param thresholdNanos the delay of replication that health reports */
     public LagMonitor(
             RaftCore core,
             ApplyAgent apply,
@@ -51,9 +52,9 @@ public final class LagMonitor implements Duty {
             ReadProbe reads,
             Quarantine quarantine,
             Clock clock,
-            long timeoutNanos,
+            LagLimits limits,
             long thresholdNanos) {
-        this.timeoutNanos = timeoutNanos;
+        this.limits = limits;
         this.core = core;
         this.apply = apply;
         this.catchUp = catchUp;
@@ -74,17 +75,17 @@ public final class LagMonitor implements Duty {
     }
 
     boolean isLagging() {
-        return lagNanos() >= timeoutNanos;
+        return lagNanos() >= limits.lagNanos();
     }
 
     boolean isFarBehind() {
-        return lagNanos() >= thresholdNanos;
+        return lagNanos() >= limits.stallNanos();
     }
 
-    /** Whether the applied index has risen within the threshold, or the apply thread is at work, as in a long transaction. */
+    /** Whether the applied index has risen within the limit for a stall, or the apply thread is at work, as in a long transaction. */
     boolean appliesEntries() {
         return apply.isBusyAt(apply.progress())
-                || apply.pace().stalledNanos(apply.committed().commitIndex(), clock.nanoTime()) < thresholdNanos;
+                || apply.pace().stalledNanos(apply.committed().commitIndex(), clock.nanoTime()) < limits.stallNanos();
     }
 
     /** Whether the log lacks what the leader had committed at their first contact. */
@@ -151,7 +152,7 @@ public final class LagMonitor implements Duty {
 
     private Optional<String> whyBehind() {
         long nanos = lagNanos();
-        if (nanos >= thresholdNanos || isReplaying()) {
+        if (nanos >= limits.stallNanos() || isReplaying()) {
             long entries = apply.committed().commitIndex() - apply.appliedIndex();
             return Optional.of("this server is about " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms behind: "
                     + (entries > 0

@@ -9,6 +9,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.pacing.ApplyPace;
+import io.balsa.raft.runtime.pacing.LagLimits;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.Proposal.Queueing;
 import io.balsa.raft.runtime.state.Quarantine;
@@ -118,7 +119,7 @@ public final class Pacer implements Duty, ProposalFilter {
                 || (flushing
                         && !paused
                         && pace.nanosForBacklog(queue.size())
-                                <= config.electionTimeout().toNanos());
+                                <= LagLimits.of(config).lagNanos());
         List<Proposal> admitted = releasesAll ? queue.takeAll() : takeDue();
         admitted.addAll(renewals);
         if (!paused) { // otherwise the queue also holds the window, and its length does not show overload

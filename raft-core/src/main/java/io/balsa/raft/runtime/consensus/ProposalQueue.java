@@ -6,6 +6,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.pacing.ApplyPace;
+import io.balsa.raft.runtime.pacing.LagLimits;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.Proposal.Queueing;
 import java.util.ArrayDeque;
@@ -26,8 +27,8 @@ public final class ProposalQueue {
     /** Without {@code maxQueueDelay}, the waiting commands of remote clients may be worth this much time. */
     private static final long RETRIED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Clients suffer if their commands fail, or wait for this many election timeouts. */
-    public static final int SUFFERING_TIMEOUTS = 2;
+    /** Clients suffer if their commands fail, or wait for this many times {@link LagLimits#lagNanos}. */
+    public static final int SUFFERING_LAGS = 2;
 
     private record Waiting(Proposal proposal, long sinceNanos, long number) {}
 
@@ -35,6 +36,7 @@ public final class ProposalQueue {
     private final Clock clock;
     private final Requests requests;
     private final SessionShares refusable;
+    private final long lagNanos;
 
     private @Nullable Deque<Waiting> waiting; // null while empty, which frees what a burst has allocated
     private volatile int size;
@@ -48,6 +50,7 @@ public final class ProposalQueue {
         this.clock = clock;
         this.requests = requests;
         refusable = newShares();
+        lagNanos = LagLimits.of(config).lagNanos();
         refusingUntilNanos = clock.nanoTime();
         sufferingUntilNanos = refusingUntilNanos;
     }
@@ -221,7 +224,7 @@ public final class ProposalQueue {
     }
 
     private long sufferingNanos() {
-        return SUFFERING_TIMEOUTS * config.electionTimeout().toNanos();
+        return SUFFERING_LAGS * lagNanos;
     }
 
     private synchronized boolean isRefusing() {
@@ -232,7 +235,7 @@ public final class ProposalQueue {
     public synchronized List<RaftHealth.Problem> problems(String cause) {
         long delayNanos = delayNanos();
         String effect;
-        if (delayNanos >= config.electionTimeout().toNanos()) {
+        if (delayNanos >= lagNanos) {
             effect = size + " commands have waited for up to " + TimeUnit.NANOSECONDS.toMillis(delayNanos) + " ms"
                     + (hasLimit() ? "" : "; set maxQueueDelay to refuse those that cannot start in time");
         } else if (isRefusing()) {

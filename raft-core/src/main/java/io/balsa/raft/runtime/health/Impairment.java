@@ -15,9 +15,9 @@ public enum Impairment {
     /** A restore has run, or has waited for a host's thread, for {@code silenceThreshold}. */
     RESTORING_FOR_LONG(Traffic.REFUSED, Readiness.BEHIND, Leader.HANDS_OVER),
     REBUILDING(Traffic.REFUSED, Readiness.BEHIND, Leader.HANDS_OVER),
-    /** The state machine lags by an election timeout. */
+    /** The state machine lags by {@code LagLimits.lagNanos}, by default an election timeout. */
     LAGGING(Traffic.SERVED, Readiness.BEHIND, Leader.YIELDS_TO_A_FASTER_VOTER),
-    /** It lags by {@code silenceThreshold}. A leader that still applies entries only counts as lagging, because load delays all nodes. */
+    /** It lags by {@code LagLimits.stallNanos}. A leader that still applies entries only counts as lagging, because load delays all nodes. */
     FAR_BEHIND(Traffic.REFUSED, Readiness.BEHIND, Leader.YIELDS_TO_A_FASTER_VOTER),
     REPLAYING(Traffic.REFUSED, Readiness.BEHIND, Leader.YIELDS_TO_A_FASTER_VOTER),
     /** The log lacks what the leader had committed at their first contact. A leader sees that for itself. */

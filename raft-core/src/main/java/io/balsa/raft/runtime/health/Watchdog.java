@@ -4,6 +4,7 @@ import io.balsa.raft.event.ProblemEvent;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.pacing.LagLimits;
 import io.balsa.raft.transport.TransportException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,18 +54,20 @@ public final class Watchdog {
         this.restoring = restoring;
         this.parts = parts;
         this.clock = clock;
-        this.apply = new Watched(apply, "the state machine, a query or a callback", applyLocation);
-        this.load = new Watched(load, "a read from the storage", Optional::empty);
+        thresholdNanos = Math.max(
+                parts.config().silenceThreshold().toNanos(),
+                parts.config().electionTimeout().toNanos());
+        long applyNanos = LagLimits.of(parts.config()).stallNanos();
+        this.apply = new Watched(apply, "the state machine, a query or a callback", applyNanos, applyLocation);
+        this.load = new Watched(load, "a read from the storage", thresholdNanos, Optional::empty);
         reported = List.of(
                 this.apply,
                 this.load,
                 new Watched(
                         snapshots,
                         "a snapshot writer, the trial of a migration, an export or the storage",
+                        thresholdNanos,
                         Optional::empty));
-        thresholdNanos = Math.max(
-                parts.config().silenceThreshold().toNanos(),
-                parts.config().electionTimeout().toNanos());
         cycleDueNanos = clock.nanoTime();
     }
 
@@ -96,7 +99,7 @@ public final class Watchdog {
         restoreIsSlow = nowNanos - restoreSeenNanos >= thresholdNanos;
     }
 
-    /** How long the node may be stalled, slow or behind before that has consequences. */
+    /** How long the node may be stalled, slow or behind before that has consequences. Its state machine has {@link LagLimits}. */
     public long thresholdNanos() {
         return thresholdNanos;
     }
@@ -170,14 +173,16 @@ public final class Watchdog {
     private final class Watched {
         private final AbstractAgent agent;
         private final String suspects;
+        private final long limitNanos;
         private final Supplier<Optional<String>> location;
         private volatile Sample first = Sample.IDLE; // at the busy agent's current position
         private volatile boolean stalled; // at the last look
 
-        Watched(AbstractAgent agent, String suspects, Supplier<Optional<String>> location) {
+        Watched(AbstractAgent agent, String suspects, long limitNanos, Supplier<Optional<String>> location) {
             this.agent = agent;
             this.location = location;
             this.suspects = suspects;
+            this.limitNanos = limitNanos;
         }
 
         void sample(long nowNanos) {
@@ -193,7 +198,7 @@ public final class Watchdog {
         }
 
         boolean isStalled(long nowNanos) {
-            return busyNanos(nowNanos) >= thresholdNanos;
+            return busyNanos(nowNanos) >= limitNanos;
         }
 
         String sentence(long nowNanos) {

@@ -6,6 +6,7 @@ import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.TurnLength;
+import io.balsa.raft.runtime.pacing.LagLimits;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,6 +35,7 @@ final class Workers {
     private final AgentPool largeRestore;
     private final List<SpareWorkers> spares;
     private final long thresholdNanos;
+    private final long applyStallNanos;
     private final long maxSyncNanos;
     private final int crowdedThreshold;
     private volatile Optional<String> stall = Optional.empty();
@@ -56,6 +58,7 @@ final class Workers {
         thresholdNanos = Math.max(
                 parts.config().silenceThreshold().toNanos(),
                 parts.config().electionTimeout().toNanos());
+        applyStallNanos = LagLimits.of(parts.config()).stallNanos();
         maxSyncNanos = parts.config().maxSyncDelay().toNanos();
         crowdedThreshold = limits.crowdedThreshold();
         connectPools(flush);
@@ -118,7 +121,7 @@ final class Workers {
             largeRestore.reportQueued(); // an awake leader can transfer its leadership
         }
         boolean consensusStalled = consensus.sampleStall(nowNanos) >= thresholdNanos;
-        boolean applyStalled = apply.sampleStall(nowNanos) >= thresholdNanos;
+        boolean applyStalled = apply.sampleStall(nowNanos) >= applyStallNanos;
         diskStalled = log.sampleStall(nowNanos) >= maxSyncNanos;
         stall = consensusStalled || applyStalled
                 ? Optional.of("all " + (consensusStalled ? "consensus" : "apply")

@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * of a commit or a call, queries, and the wait for a host's thread. Each of these has a bound that the window cannot raise (ADR 173).
  */
 public final class ApplyPace {
-    /** The unapplied entries should be worth an election timeout divided by this. */
-    private static final int TARGET_DIVISOR = 4;
-
     /** One command replicates while another is applied. */
     private static final int MIN_WINDOW = 2;
 
@@ -34,7 +31,7 @@ public final class ApplyPace {
     /** A commit of up to the target divided by this may widen the window without a proof that its cost is fixed. */
     private static final int SHORT_COMMIT_DIVISOR = 8;
 
-    /** A transaction that catches up may take this many targets, which is half of the default time after which it would count as a stall. */
+    /** A transaction that catches up may take this many targets, which is half of the default {@link LagLimits#stallNanos}. */
     private static final int CATCH_UP_TARGETS = 10;
 
     /** Recent transactions say little about a transaction of more than this many times their size. */
@@ -81,14 +78,14 @@ public final class ApplyPace {
     private volatile @Nullable Runnable onProgress;
 
     /**
+     * @param targetNanos the time that the unapplied entries should be worth
      * @param batches whether the state machine shares work between commands in {@code applyAll}
      * @param sharedTurns the turns of the host's groups; null if no other group uses the apply thread
      */
-    public ApplyPace(
-            Clock clock, long electionTimeoutNanos, boolean batches, LoadTrend load, @Nullable TurnLength sharedTurns) {
+    public ApplyPace(Clock clock, long targetNanos, boolean batches, LoadTrend load, @Nullable TurnLength sharedTurns) {
         this.clock = clock;
         this.sharedTurns = sharedTurns;
-        targetNanos = electionTimeoutNanos / TARGET_DIVISOR;
+        this.targetNanos = targetNanos;
         cost = new ApplyCost(targetNanos, MAX_DELAY_NANOS, batches);
         commits = new CommitCost(targetNanos / SHORT_COMMIT_DIVISOR);
         trial = new SizeTrial(targetNanos, FIRST_WINDOW, load);

@@ -59,7 +59,7 @@ class ApplyAgentTest {
                 Probe.NONE,
                 StateHome.MEMORY,
                 ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())),
-                new ApplyPace(() -> 0, 1_000_000_000, false, new LoadTrend(new ByteBudget(1), false), null));
+                new ApplyPace(() -> 0, 250_000_000, false, new LoadTrend(new ByteBudget(1), false), null));
     }
 
     private ApplyAgent agent(CommittedEntries committed) {

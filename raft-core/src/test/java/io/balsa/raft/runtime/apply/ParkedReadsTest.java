@@ -56,7 +56,7 @@ class ParkedReadsTest {
             Probe.NONE,
             StateHome.MEMORY,
             ParkedReads.at(new WatchPace(() -> nowNanos, new TimeBudget())),
-            new ApplyPace(() -> 0, 1_000_000_000, false, new LoadTrend(new ByteBudget(1), false), null));
+            new ApplyPace(() -> 0, 250_000_000, false, new LoadTrend(new ByteBudget(1), false), null));
     private final ReadSlots readSlots = new ReadSlots(1000, agent::onReadCancelled);
     private final WatchSlots watchSlots = new WatchSlots(readSlots, agent::onWatchCancelled);
 

@@ -12,7 +12,7 @@ class WorkMeterTest {
 
     private long nowNanos = -5000 * MILLI;
     private final ApplyPace pace =
-            new ApplyPace(() -> nowNanos, 1000 * MILLI, false, new LoadTrend(new ByteBudget(1), false), null);
+            new ApplyPace(() -> nowNanos, 250 * MILLI, false, new LoadTrend(new ByteBudget(1), false), null);
     private final WorkMeter work = new WorkMeter(pace);
 
     @Test

@@ -24,7 +24,7 @@ class ApplyPaceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theWindowIsWorthAboutAQuarterOfAnElectionTimeout(boolean batches) {
+    void theWindowIsWorthAboutItsTarget(boolean batches) {
         pace = pace(batches);
 
         saturate(30, 0, 10 * MILLI);
@@ -154,7 +154,7 @@ class ApplyPaceTest {
     @Test
     void aLongWaitBehindLongCommandsLeavesAFullTurnOfCommands() {
         TurnLength turns = new TurnLength();
-        pace = new ApplyPace(() -> nowNanos, 1000 * MILLI, /* batches= */ false, new LoadTrend(pending, false), turns);
+        pace = new ApplyPace(() -> nowNanos, 250 * MILLI, /* batches= */ false, new LoadTrend(pending, false), turns);
 
         for (int i = 0; i < 20; i++) {
             turns.add(300 * MILLI, pace.targetNanos());
@@ -168,7 +168,7 @@ class ApplyPaceTest {
     @Test
     void aLongWaitBehindShortCommandsShortensTheTurns() {
         pace = new ApplyPace(
-                () -> nowNanos, 1000 * MILLI, /* batches= */ false, new LoadTrend(pending, false), new TurnLength());
+                () -> nowNanos, 250 * MILLI, /* batches= */ false, new LoadTrend(pending, false), new TurnLength());
 
         for (int i = 0; i < 500; i++) {
             cycle(2000 * MILLI, (int) (pace.turnNanos() / MILLI), pace.turnNanos(), 0);
@@ -305,7 +305,7 @@ class ApplyPaceTest {
     @CsvSource({"70, false", "400, true"})
     void aCrowdedHostProbesOnlyCommitsWhoseProofCouldLengthenTheTurn(int commitMillis, boolean probes) {
         pace = new ApplyPace(
-                () -> nowNanos, 1000 * MILLI, /* batches= */ false, new LoadTrend(pending, false), new TurnLength());
+                () -> nowNanos, 250 * MILLI, /* batches= */ false, new LoadTrend(pending, false), new TurnLength());
 
         for (int i = 0; i < 10; i++) {
             cycle(600 * MILLI, 800, MILLI, commitMillis * MILLI);
@@ -482,13 +482,13 @@ class ApplyPaceTest {
 
     private ApplyPace pace(boolean batches) {
         return new ApplyPace(
-                () -> nowNanos, 1000 * MILLI, batches, new LoadTrend(pending, false), /* sharedTurns= */ null);
+                () -> nowNanos, 250 * MILLI, batches, new LoadTrend(pending, false), /* sharedTurns= */ null);
     }
 
     private ApplyPace refusingPace() {
         return new ApplyPace(
                 () -> nowNanos,
-                1000 * MILLI,
+                250 * MILLI,
                 /* batches= */ false,
                 new LoadTrend(pending, true),
                 /* sharedTurns= */ null);

@@ -101,6 +101,7 @@ final class Build implements StateMachine, QueryHandler {
                 .maxInflightBytes(config.maxInflightBytes())
                 .maxPendingBytes(config.maxPendingBytes())
                 .maxQueueDelay(config.maxQueueDelay())
+                .applyWindow(config.applyWindow())
                 .maxPendingReads(config.maxPendingReads())
                 .maxInboxBytes(config.maxInboxBytes())
                 .logCacheBytes(config.logCacheBytes())

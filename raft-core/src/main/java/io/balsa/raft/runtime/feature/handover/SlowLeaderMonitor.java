@@ -19,6 +19,7 @@ import io.balsa.raft.runtime.consensus.Pacer;
 import io.balsa.raft.runtime.consensus.ProposalQueue;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.pacing.ApplyPace;
+import io.balsa.raft.runtime.pacing.LagLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A paced leader gives its followers no more than it applies itself, so they keep up whether the leader is slow or the load is high.
  * What differs is their <em>load</em>, the share of the time that they spend applying. Suppose that leader A applies 20 commands a
  * second, and is always busy. If B and C are always busy too, no node can do better. If they are busy for a fifth of the time, they could
- * serve five times as much. Each replica therefore measures its load once per election timeout, and reports it in its {@link Stamp}.
+ * serve five times as much. Each replica therefore measures its load once per <em>period</em> of {@link LagLimits#lagNanos}, and
+ * reports it in its {@link Stamp}.
  *
  * <p>The leader acts only once clients suffer. If it has itself taken over from a slow leader, and was slow at once although it kept up as a follower, then
  * the slowness follows the role, and it stays.
@@ -45,13 +47,13 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
 
     private static final int MIN_HOSTED_LOAD = Stamp.FULL_LOAD / 50;
 
-    /** Pacing never causes a lag of this many election timeouts, so any voter that is current would serve better. */
-    private static final int FAR_BEHIND_TIMEOUTS = 3;
+    /** Pacing never causes a lag of this many periods, so any voter that is current would serve better. */
+    private static final int FAR_BEHIND_PERIODS = 3;
 
     /** A leader that has served its clients promptly in this many periods is not slow because of its role. */
     private static final int PROVING_PERIODS = 3;
 
-    private static final int BACKOFF_TIMEOUTS = 30;
+    private static final int BACKOFF_PERIODS = 30;
     private static final int MAX_BACKOFF_DOUBLINGS = 4;
 
     /** What a follower has reported since the leader became slow. */
@@ -77,8 +79,8 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
     private final LagMonitor lag;
     private final Pacer pacer;
     private final Handover handover;
-    private final long timeoutNanos;
-    private final long patienceNanos;
+    private final long periodNanos;
+    private final long patienceNanos; // how long a voter must have been the better choice
 
     private long periodStartNanos;
     private long periodStartIndex;
@@ -95,7 +97,6 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
     private long backoffUntilNanos;
     private int backoffDoublings;
 
-    /** @param patienceNanos how long a voter must have been the better choice */
     public SlowLeaderMonitor(
             RaftCore core,
             NodeParts parts,
@@ -103,7 +104,6 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
             LagMonitor lag,
             Pacer pacer,
             Handover handover,
-            long patienceNanos,
             long nowNanos) {
         this.core = core;
         this.parts = parts;
@@ -112,8 +112,9 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
         this.lag = lag;
         this.pacer = pacer;
         this.handover = handover;
-        this.patienceNanos = patienceNanos;
-        timeoutNanos = parts.config().electionTimeout().toNanos();
+        LagLimits limits = LagLimits.of(parts.config());
+        periodNanos = limits.lagNanos();
+        patienceNanos = limits.stallNanos();
         periodStartNanos = nowNanos;
         backoffUntilNanos = nowNanos;
     }
@@ -151,13 +152,13 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
             highestLagNanos = Math.max(highestLagNanos, lagNanos);
             if (delaysClients()) {
                 candidates = candidates == null ? new TreeMap<>() : candidates;
-                clientsSuffer |= pacer.clientsSuffer() || lagNanos >= ProposalQueue.SUFFERING_TIMEOUTS * timeoutNanos;
+                clientsSuffer |= pacer.clientsSuffer() || lagNanos >= ProposalQueue.SUFFERING_LAGS * periodNanos;
             }
         } else {
             candidates = null;
             tenure = null;
         }
-        if (cycle.nowNanos() - periodStartNanos >= timeoutNanos) {
+        if (cycle.nowNanos() - periodStartNanos >= periodNanos) {
             endPeriod(cycle.nowNanos());
         }
     }
@@ -216,7 +217,7 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
             if (candidate != null) {
                 boolean keepsUp = candidate.replied && follower.matchIndex() >= periodStartIndex;
                 candidate.replied = false;
-                candidate.betterNanos += timeoutNanos;
+                candidate.betterNanos += periodNanos;
                 if (!keepsUp || !(isBetter(candidate) || awaitsThread())) {
                     known.remove(follower.id());
                 } else if (candidate.betterNanos >= patienceNanos && isBetter(candidate)) {
@@ -229,12 +230,12 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
 
     /** On a crowded host a group may get no turn in a period, which then shows no load. */
     private boolean awaitsThread() {
-        return pace.sharesThread() && highestLagNanos >= timeoutNanos;
+        return pace.sharesThread() && highestLagNanos >= periodNanos;
     }
 
     private boolean isBetter(Candidate candidate) {
         boolean loaded = load >= (pace.sharesThread() ? MIN_HOSTED_LOAD : MIN_LOAD);
-        if (highestLagNanos >= FAR_BEHIND_TIMEOUTS * timeoutNanos) {
+        if (highestLagNanos >= FAR_BEHIND_PERIODS * periodNanos) {
             return loaded || pace.sharesThread();
         }
         return loaded && isFaster(candidate);
@@ -271,7 +272,7 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
                         NodeLog.named(better));
         handover.offerTo(better);
         if (!lag.isReplaying()) { // a replay ends by itself
-            long firstNanos = BACKOFF_TIMEOUTS * timeoutNanos;
+            long firstNanos = BACKOFF_PERIODS * periodNanos;
             if (nowNanos - backoffUntilNanos >= firstNanos << MAX_BACKOFF_DOUBLINGS) {
                 backoffDoublings = 0;
             }

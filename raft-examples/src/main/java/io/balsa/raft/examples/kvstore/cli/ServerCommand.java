@@ -93,6 +93,12 @@ public final class ServerCommand extends Subcommand {
     private Duration maxQueueDelay = Duration.ZERO;
 
     @Option(
+            names = "--apply-window",
+            paramLabel = "DURATION",
+            description = "How much unapplied work the log holds (default: a quarter of the election timeout).")
+    private @Nullable Duration applyWindow;
+
+    @Option(
             names = "--heartbeat",
             paramLabel = "DURATION",
             description = "Heartbeat interval (default: 100ms, or less for a short election timeout).")
@@ -220,7 +226,7 @@ public final class ServerCommand extends Subcommand {
                             .electionTimeout(electionTimeout)
                             .build()
                             .heartbeatInterval();
-            Timing timing = new Timing(electionTimeout, interval, maxQueueDelay);
+            Timing timing = new Timing(electionTimeout, interval, maxQueueDelay, Optional.ofNullable(applyWindow));
             SnapshotSettings snapshots = new SnapshotSettings(
                     given(snapshotEvery),
                     given(snapshotBytes),

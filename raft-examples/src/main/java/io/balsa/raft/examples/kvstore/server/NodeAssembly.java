@@ -58,7 +58,9 @@ final class NodeAssembly {
         settings.snapshots().everyEntries().ifPresent(snapshots::everyEntries);
         settings.snapshots().everyBytes().ifPresent(snapshots::everyBytes);
         settings.snapshots().trailingEntries().ifPresent(snapshots::trailingEntries);
-        return RaftConfig.builder()
+        RaftConfig.Builder config = RaftConfig.builder();
+        settings.timing().applyWindow().ifPresent(config::applyWindow);
+        return config
                 .electionTimeout(settings.timing().electionTimeout())
                 .heartbeatInterval(settings.timing().heartbeat())
                 .maxQueueDelay(settings.timing().maxQueueDelay())
