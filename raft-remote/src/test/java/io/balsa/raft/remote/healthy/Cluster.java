@@ -70,11 +70,13 @@ final class Cluster {
         this.workload = workload;
         draws = Draws.stream(workload.seed(), "cluster");
         world = new World(Draws.stream(workload.seed(), "ties"), Optional.empty());
-        config = RaftConfig.builder()
+        RaftConfig.Builder settings = RaftConfig.builder()
                 .forwardProposals(workload.route().forwards())
-                .maxQueueDelay(Duration.ofNanos(
-                        workload.callers() == Workload.Callers.WITH_DEADLINES ? Workload.DEADLINE_NANOS / 3 : 0))
-                .build();
+                .maxQueueDelay(Duration.ofNanos(workload.refusesLate() ? Workload.DEADLINE_NANOS / 3 : 0));
+        workload.slowCommits()
+                .filter(SlowCommits::isWide)
+                .ifPresent(wide -> settings.applyWindow(Duration.ofSeconds(1)));
+        config = settings.build();
         syncNanos = draws.logUniform(MILLI / 10, 5 * MILLI);
         long delayNanos = draws.logUniform(MILLI / 20, 2 * MILLI);
         network = new SimulatedNetwork(

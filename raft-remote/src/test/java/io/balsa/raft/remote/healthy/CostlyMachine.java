@@ -29,6 +29,7 @@ class CostlyMachine implements StateMachine {
     private int level = 1;
     private long deferredNanos;
     private long owedNanos;
+    private int uncommitted;
 
     private CostlyMachine(Cluster cluster, Cluster.Server server, int group) {
         this.cluster = cluster;
@@ -60,6 +61,7 @@ class CostlyMachine implements StateMachine {
                     : request.costNanos / factor;
             long nowNanos = defersWork && nanos <= cluster.workload.commandNanos() ? nanos / DEFERRING_DIVISOR : nanos;
             deferredNanos += nanos - nowNanos;
+            uncommitted++;
             spend(nowNanos);
         }
         return new byte[0];
@@ -75,7 +77,12 @@ class CostlyMachine implements StateMachine {
     }
 
     final void spendCommit() {
-        spend(cluster.workload.commitNanosAt(cluster.nowNanos()) + deferredNanos);
+        Workload workload = cluster.workload;
+        spend(workload.slowCommits()
+                .filter(commits -> uncommitted > 0)
+                .map(commits -> commits.nanosOf(uncommitted, workload.seed(), cluster.nowNanos()))
+                .orElseGet(() -> workload.commitNanosAt(cluster.nowNanos()) + deferredNanos));
+        uncommitted = 0;
         deferredNanos = 0;
     }
 

@@ -7,6 +7,7 @@ import static io.balsa.raft.remote.healthy.Workload.SECOND;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.remote.healthy.Workload.Administration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -39,6 +40,11 @@ final class HealthyRun {
          * would serve none of them, so this rule replaces {@link #FAILURES} and {@link #LATENCY}.
          */
         DEADLINES,
+        /**
+         * The refusals, delays and reads of a database with {@link SlowCommits} stay within that shape's bounds. No node reports a stall or
+         * turns unready, and the leader stays. This rule replaces {@link #FAILURES}, {@link #LATENCY} and {@link #READS}.
+         */
+        SLOW_COMMITS,
         /**
          * An activation or the leader's removal takes effect after the commands that were proposed before it. This cannot hold for
          * a command that has not reached the leader, such as one that waits in a remote client.
@@ -82,7 +88,11 @@ final class HealthyRun {
     private long longestUnreadyNanos;
 
     HealthyRun(long seed) {
-        workload = Workload.of(seed);
+        this(Workload.of(seed));
+    }
+
+    HealthyRun(Workload workload) {
+        this.workload = workload;
         cluster = new Cluster(workload);
         traffic = new Traffic(cluster);
     }
@@ -98,7 +108,8 @@ final class HealthyRun {
             cluster.advanceUntil(MAX_RUN_NANOS, this::observeUntilEnd);
             cluster.advanceUntil(2 * SECOND, () -> false); // for an election that has begun
             cluster.advanceUntil(MAX_RUN_NANOS, cluster::isIdle);
-            judge(new PlainQueue(workload, cluster.requests));
+            workload.slowCommits()
+                    .ifPresentOrElse(this::judge, () -> judge(new PlainQueue(workload, cluster.requests)));
         } finally {
             cluster.world.end();
         }
@@ -106,6 +117,16 @@ final class HealthyRun {
                 .filter(violation -> rules.contains(violation.getKey()))
                 .map(violation -> violation + "; " + traffic + ", " + workload)
                 .toList();
+    }
+
+    long refusals() {
+        return cluster.requests.stream()
+                .filter(request -> request.failure instanceof ProposalRefusedException)
+                .count();
+    }
+
+    long slowestReadNanos() {
+        return traffic.slowestCheapReadNanos();
     }
 
     long hash() {
@@ -124,7 +145,18 @@ final class HealthyRun {
             unreadySinceNanos = unreadySinceNanos < 0 ? cluster.nowNanos() : unreadySinceNanos;
             longestUnreadyNanos = Math.max(longestUnreadyNanos, cluster.nowNanos() - unreadySinceNanos);
         }
+        if (workload.slowCommits().isPresent()) {
+            cluster.voters()
+                    .forEach(server -> expectServing(server.node(MAIN_GROUP).health()));
+        }
         return traffic.hasEnded();
+    }
+
+    private void expectServing(RaftHealth health) {
+        if (!health.ready()
+                || health.problems().stream().anyMatch(problem -> problem.kind() == RaftHealth.Kind.STALLED)) {
+            report(Rule.SLOW_COMMITS, "at " + cluster.nowNanos() / MILLI + " ms, a node reported " + health);
+        }
     }
 
     private void judge(PlainQueue plain) {
@@ -139,6 +171,34 @@ final class HealthyRun {
         long silenceNanos = cluster.config.silenceThreshold().toNanos();
         if (longestUnreadyNanos > Math.max(0, plain.longestStallNanos() - silenceNanos) + REPLICATION_NANOS) {
             report(Rule.READINESS, "no node was ready for " + longestUnreadyNanos / MILLI + " ms");
+        }
+    }
+
+    private void judge(SlowCommits commits) {
+        if (!termStartsNanos.isEmpty()) {
+            report(Rule.SLOW_COMMITS, "terms began at " + termStartsNanos + " ns");
+        }
+        if (traffic.slowestCheapReadNanos() > commits.maxReadNanos()) {
+            report(Rule.SLOW_COMMITS, "a read took " + traffic.slowestCheapReadNanos() / MILLI + " ms");
+        }
+        boolean isSteady = workload.callers() == Workload.Callers.STEADY;
+        long lateNanos = isSteady ? SlowCommits.LATE_NANOS : 2 * workload.durationNanos();
+        long harmed = 0;
+        for (Request request : cluster.requests) {
+            boolean isRefused = commits.refusesLate() && request.failure instanceof ProposalRefusedException;
+            if (!request.hasEnded() || (request.failure != null && !isRefused)) {
+                report(Rule.SLOW_COMMITS, request + " did not succeed: " + request.failure);
+            } else if (isRefused || request.endedNanos - request.sentNanos > lateNanos) {
+                harmed++;
+                if (request.sentNanos > commits.recoveryNanos()) {
+                    report(Rule.SLOW_COMMITS, request + " was still refused or late");
+                }
+            }
+        }
+        if (harmed > commits.maxHarmed()) {
+            report(
+                    Rule.SLOW_COMMITS,
+                    harmed + " commands were refused or late, of " + commits.maxHarmed() + " allowed");
         }
     }
 

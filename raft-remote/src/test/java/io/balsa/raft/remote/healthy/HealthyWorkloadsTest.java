@@ -56,6 +56,13 @@ class HealthyWorkloadsTest {
                 .isEmpty();
     }
 
+    /** Commits that are erratic from the start, turn erratic, grow in an import, level off, and level off late. */
+    @Test
+    @Tag("long")
+    void slowCommitsStayWithinTheirBounds() {
+        assertThat(violations(LongStream.of(55, 88, 99, 187, 198))).isEmpty();
+    }
+
     @Test
     @Tag("soak")
     void manySeedsPass() {

@@ -54,25 +54,30 @@ final class Traffic {
         draws = Draws.stream(workload.seed(), "traffic");
         int most = workload.maxOutstanding();
         callers = switch (workload.callers()) {
-            case BULK_LOAD -> (int) draws.between(1 + most / 10, most);
+            case BULK_LOAD ->
+                workload.slowCommits().map(SlowCommits::importedCommands).orElseGet(() ->
+                        (int) draws.between(1 + most / 10, most));
             case WAITING ->
                 (int)
                         (draws.nextBoolean()
                                 ? draws.logUniform(1, Math.min(most, MAX_WAITING_CALLERS))
                                 : draws.between(1, Math.min(most, MAX_WAITING_CALLERS)));
-            case WITH_DEADLINES -> (int) draws.between(5, 40);
+            case WITH_DEADLINES, STEADY -> (int) draws.between(5, 40);
             case INDEPENDENT -> (int) draws.logUniform(1, Math.min(most, 20));
         };
-        meanGapNanos = workload.callers() == Workload.Callers.WITH_DEADLINES
-                ? workload.commandNanos() / 2
-                : Math.max(
+        meanGapNanos = switch (workload.callers()) {
+            case WITH_DEADLINES -> workload.commandNanos() / 2;
+            case STEADY -> workload.slowCommits().orElseThrow().gapNanos();
+            case BULK_LOAD, WAITING, INDEPENDENT ->
+                Math.max(
                         workload.nanosPerCommand() * 100 / draws.between(20, 80),
                         workload.durationNanos() / MAX_COMMANDS);
+        };
         expectedCommands = (int)
                 switch (workload.callers()) {
                     case BULK_LOAD -> callers;
                     case WAITING -> Math.min(MAX_COMMANDS, workload.durationNanos() / workload.nanosPerCommand());
-                    case INDEPENDENT, WITH_DEADLINES -> workload.durationNanos() / meanGapNanos;
+                    case INDEPENDENT, WITH_DEADLINES, STEADY -> workload.durationNanos() / meanGapNanos;
                 };
     }
 
@@ -121,7 +126,7 @@ final class Traffic {
     }
 
     void start() {
-        if (workload.hasGrowingCommits()) {
+        if (workload.hasGrowingCommits() || workload.slowCommits().isPresent()) {
             repeat(this::cheapRead);
         }
         for (int group = MAIN_GROUP + 1; group <= MAIN_GROUP + workload.slowGroups(); group++) {
@@ -139,7 +144,7 @@ final class Traffic {
                     repeat(() -> commands < MAX_COMMANDS ? command(caller) : new CompletableFuture<>());
                 }
             }
-            case INDEPENDENT, WITH_DEADLINES -> arrive();
+            case INDEPENDENT, WITH_DEADLINES, STEADY -> arrive();
         }
         if (workload.administration() != Workload.Administration.NONE) {
             cluster.world.in(SECOND + draws.logUniform(MILLI, workload.durationNanos() / 2), this::administer);

@@ -2,9 +2,10 @@ package io.balsa.raft.remote.healthy;
 
 import io.balsa.raft.testkit.Draws;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * What a seed asks of a healthy cluster. Unless the callers have deadlines, the work that is outstanding at any time
+ * What a seed asks of a healthy cluster. Unless the callers have deadlines or the commits are slow, the work that is outstanding at any time
  * takes a plain queue well under a remote client's timeout.
  *
  * @param commandNanos the cost of an ordinary command
@@ -12,6 +13,7 @@ import java.util.List;
  * @param queryNanos the cost of the queries that two readers repeat; 0 if there are no readers
  * @param slowGroups how many other groups of the hosts run one command of {@code slowNanos} after another
  * @param clients the number of remote clients that the callers share, if they are remote
+ * @param slowCommits replaces {@code commit} and {@code commitNanos}
  */
 record Workload(
         long seed,
@@ -28,7 +30,8 @@ record Workload(
         Route route,
         int clients,
         Administration administration,
-        long durationNanos) {
+        long durationNanos,
+        Optional<SlowCommits> slowCommits) {
 
     static final long MILLI = 1_000_000;
     static final long SECOND = 1000 * MILLI;
@@ -42,6 +45,7 @@ record Workload(
     /** When callers with deadlines give up. The manual advises a third of that for {@code maxQueueDelay}. */
     static final long DEADLINE_NANOS = 3 * SECOND;
 
+    private static final int SLOW_COMMITS_INTERVAL = 11;
     private static final int BURST_FACTOR = 100;
     private static final int LEADER_FACTOR = 3;
     private static final long MAX_OUTSTANDING_NANOS = 10 * SECOND;
@@ -72,7 +76,9 @@ record Workload(
         WAITING,
         INDEPENDENT,
         /** They share one session, arrive at twice the capacity, and give up at a deadline. The nodes have {@code maxQueueDelay}. */
-        WITH_DEADLINES
+        WITH_DEADLINES,
+        /** They arrive at the rate of the {@link SlowCommits}. */
+        STEADY
     }
 
     enum Route {
@@ -106,6 +112,9 @@ record Workload(
         if (Draws.stream(seed, "session").chance(0.05)) {
             return withDeadlines(seed, hosted, draws);
         }
+        if (seed % SLOW_COMMITS_INTERVAL == 0) {
+            return of(seed, hosted, draws.nextBoolean() ? Route.LOCAL : Route.FORWARDED, SlowCommits.of(draws));
+        }
         boolean imports = isImport(seed);
         Route route = pick(draws, imports ? new Route[] {Route.LOCAL, Route.FORWARDED} : Route.values());
         // The commands of a remote client belong to a session, and so never reach applyAll.
@@ -128,7 +137,8 @@ record Workload(
                 route,
                 draws.nextBoolean() ? Integer.MAX_VALUE : (int) draws.logUniform(1, 10),
                 pick(draws, Administration.values()),
-                draws.between(8 * SECOND, 20 * SECOND));
+                draws.between(8 * SECOND, 20 * SECOND),
+                Optional.empty());
     }
 
     /** A bulk load of equal commands with growing commits would otherwise be too rare. */
@@ -154,7 +164,28 @@ record Workload(
                 draws.nextBoolean() ? Route.LOCAL : Route.FORWARDED,
                 /* clients= */ 0,
                 pick(draws, new Administration[] {Administration.NONE, Administration.SNAPSHOT}),
-                16 * SECOND);
+                16 * SECOND,
+                Optional.empty());
+    }
+
+    static Workload of(long seed, boolean hosted, Route route, SlowCommits commits) {
+        return new Workload(
+                seed,
+                hosted,
+                Engine.DATABASE,
+                Cost.CONSTANT,
+                /* commandNanos= */ 1000,
+                Commit.EVEN,
+                /* commitNanos= */ 0,
+                /* queryNanos= */ 0,
+                /* slowGroups= */ 0,
+                /* slowNanos= */ 0,
+                commits.shape() == SlowCommits.Shape.IMPORT ? Callers.BULK_LOAD : Callers.STEADY,
+                route,
+                /* clients= */ 0,
+                Administration.NONE,
+                commits.durationNanos(),
+                Optional.of(commits));
     }
 
     private static <T> T pick(Draws draws, T[] choices) {
@@ -185,8 +216,14 @@ record Workload(
     boolean hasGrowingCommits() {
         boolean hasLongBurst = cost == Cost.CHEAP_THEN_EXPENSIVE || (route.isRemote() && commandNanos > 4 * MILLI);
         return engine == Engine.DATABASE
+                && slowCommits.isEmpty()
                 && !hasLongBurst
                 && (isImport(seed) || Draws.stream(seed, "growing commits").chance(0.4));
+    }
+
+    boolean refusesLate() {
+        return callers == Callers.WITH_DEADLINES
+                || slowCommits.filter(SlowCommits::refusesLate).isPresent();
     }
 
     int leaderFactor() {
