@@ -166,6 +166,7 @@ class ArgumentsTest {
     @DisplayName("parses durations")
     void parsesDurations(String text, Duration duration) {
         assertThat(parsed(SERVER + PEERS + " --data d", "--heartbeat", text)).isEqualTo(duration);
+        assertThat(parsed(SERVER + PEERS + " --data d", "--apply-window", text)).isEqualTo(duration);
     }
 
     @Test
