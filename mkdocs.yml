@@ -88,6 +88,7 @@ nav:
   - Internals:
       - internals/architecture.md
       - Contributing: repository/CONTRIBUTING.md
+      - internals/pacing.md
       - internals/lost-disks.md
       - internals/verification.md
       - internals/simulator.md
