@@ -282,7 +282,8 @@ class ArgumentsTest {
                 new ServerSettings.Ports(
                         Endpoint.parse(listen), Endpoint.parse(http), new PeerSecurity(), new ClientSecurity()),
                 directory,
-                new ServerSettings.Timing(Duration.ofSeconds(1), Duration.ofMillis(100), Duration.ZERO, Optional.empty()),
+                new ServerSettings.Timing(
+                        Duration.ofSeconds(1), Duration.ofMillis(100), Duration.ZERO, Optional.empty()),
                 new ServerSettings.SnapshotSettings(
                         OptionalLong.of(0), OptionalLong.of(0), OptionalLong.of(0), Optional.empty()),
                 new ServerSettings.Serving(false, false, false),

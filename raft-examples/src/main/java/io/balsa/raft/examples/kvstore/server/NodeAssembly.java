@@ -60,8 +60,7 @@ final class NodeAssembly {
         settings.snapshots().trailingEntries().ifPresent(snapshots::trailingEntries);
         RaftConfig.Builder config = RaftConfig.builder();
         settings.timing().applyWindow().ifPresent(config::applyWindow);
-        return config
-                .electionTimeout(settings.timing().electionTimeout())
+        return config.electionTimeout(settings.timing().electionTimeout())
                 .heartbeatInterval(settings.timing().heartbeat())
                 .maxQueueDelay(settings.timing().maxQueueDelay())
                 .maxCommandBytes(KvCodec.MAX_COMMAND_BYTES)

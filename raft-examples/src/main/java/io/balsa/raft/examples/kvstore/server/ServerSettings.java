@@ -66,7 +66,8 @@ public record ServerSettings(
     public record Serving(boolean leaseReads, boolean forward, boolean page) {}
 
     /** The {@code RaftConfig} settings of these names. An empty {@code applyWindow} follows the election timeout. */
-    public record Timing(Duration electionTimeout, Duration heartbeat, Duration maxQueueDelay, Optional<Duration> applyWindow) {}
+    public record Timing(
+            Duration electionTimeout, Duration heartbeat, Duration maxQueueDelay, Optional<Duration> applyWindow) {}
 
     /**
      * When the server takes a snapshot, and how much of the log it keeps. An empty value leaves the library's default.

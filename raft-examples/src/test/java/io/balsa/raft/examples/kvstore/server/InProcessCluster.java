@@ -63,7 +63,8 @@ public final class InProcessCluster implements AutoCloseable {
                 new ServerSettings.Ports(
                         hostPort(raft, id), hostPort(clients, id), new PeerSecurity(), new ClientSecurity()),
                 data,
-                new ServerSettings.Timing(Duration.ofMillis(600), Duration.ofMillis(60), Duration.ZERO, Optional.empty()),
+                new ServerSettings.Timing(
+                        Duration.ofMillis(600), Duration.ofMillis(60), Duration.ZERO, Optional.empty()),
                 new ServerSettings.SnapshotSettings(
                         OptionalLong.of(0), OptionalLong.of(0), OptionalLong.of(0), Optional.empty()),
                 new ServerSettings.Serving(false, true, true),

@@ -197,7 +197,8 @@ class ServerOptionsTest {
                         new PeerSecurity(),
                         CommandLine.populateCommand(new ClientSecurity(), options)),
                 directory.resolve("data"),
-                new ServerSettings.Timing(Duration.ofMillis(600), Duration.ofMillis(60), Duration.ZERO, Optional.empty()),
+                new ServerSettings.Timing(
+                        Duration.ofMillis(600), Duration.ofMillis(60), Duration.ZERO, Optional.empty()),
                 new ServerSettings.SnapshotSettings(
                         OptionalLong.of(0), OptionalLong.of(0), OptionalLong.of(0), Optional.empty()),
                 new ServerSettings.Serving(false, false, true),
