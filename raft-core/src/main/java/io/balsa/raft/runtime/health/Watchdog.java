@@ -135,10 +135,10 @@ public final class Watchdog {
         return apply.isStalled(clock.nanoTime());
     }
 
-    /** For how long the apply thread has made no progress; 0 below the threshold. */
+    /** For how long the apply thread has made no progress; 0 while that is no stall. */
     public long applyStallNanos() {
         long nanos = apply.busyNanos(clock.nanoTime());
-        return nanos >= thresholdNanos ? nanos : 0;
+        return nanos >= apply.limitNanos ? nanos : 0;
     }
 
     public boolean isLoadThreadStalled() {
