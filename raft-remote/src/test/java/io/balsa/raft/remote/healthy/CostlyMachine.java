@@ -30,6 +30,7 @@ class CostlyMachine implements StateMachine {
     private long deferredNanos;
     private long owedNanos;
     private int uncommitted;
+    private int slowInARow;
 
     private CostlyMachine(Cluster cluster, Cluster.Server server, int group) {
         this.cluster = cluster;
@@ -78,10 +79,14 @@ class CostlyMachine implements StateMachine {
 
     final void spendCommit() {
         Workload workload = cluster.workload;
-        spend(workload.slowCommits()
-                .filter(commits -> uncommitted > 0)
-                .map(commits -> commits.nanosOf(uncommitted, workload.seed(), cluster.nowNanos()))
-                .orElseGet(() -> workload.commitNanosAt(cluster.nowNanos()) + deferredNanos));
+        if (uncommitted > 0 && workload.slowCommits().isPresent()) {
+            SlowCommits commits = workload.slowCommits().orElseThrow();
+            long nanos = commits.nanosOf(uncommitted, workload.seed(), cluster.nowNanos(), slowInARow);
+            slowInARow = nanos == commits.longestNanos() ? slowInARow + 1 : 0;
+            spend(nanos);
+        } else {
+            spend(workload.commitNanosAt(cluster.nowNanos()) + deferredNanos);
+        }
         uncommitted = 0;
         deferredNanos = 0;
     }

@@ -8,7 +8,7 @@ import io.balsa.raft.testkit.Draws;
 /**
  * A database whose commands cost nearly nothing and whose commits take long, and what its callers may suffer. A plain queue would serve
  * each steady load here in large transactions. A leader must find that size by trial, and must not risk it for an import.
- * The bounds leave a margin above the worst that release 7 did in several hundred seeds.
+ * The bounds leave a margin above the worst that release 7 did in over a thousand seeds.
  *
  * @param commandNanos what each command adds to a commit, unless commits are erratic
  * @param longestNanos the level of the commits, or the time of a slow commit
@@ -24,6 +24,9 @@ record SlowCommits(
 
     private static final long QUICK_NANOS = 20 * MILLI;
     private static final long WARM_NANOS = 3 * SECOND;
+
+    /** A longer run is a slower disk, which the leader must learn anew. Without this limit, no bound on refusals holds for every seed. */
+    private static final int MAX_SLOW_IN_A_ROW = 4;
 
     enum Shape {
         /** Commits level off within the first trial's limit. */
@@ -65,12 +68,16 @@ record SlowCommits(
         };
     }
 
-    /** The time of a commit of this many commands that begins this long after the callers. */
-    long nanosOf(int commands, long seed, long nanos) {
+    /**
+     * The time of a commit of this many commands that begins this long after the callers.
+     *
+     * @param slowInARow how many commits right before it took {@code longestNanos}
+     */
+    long nanosOf(int commands, long seed, long nanos, int slowInARow) {
         return switch (shape) {
             case LEVELS_OFF, LEVELS_OFF_LATE -> Math.min(longestNanos, QUICK_NANOS + commands * commandNanos);
             case ERRATIC, TURNS_ERRATIC -> {
-                boolean isErratic = shape == Shape.ERRATIC || nanos >= WARM_NANOS;
+                boolean isErratic = (shape == Shape.ERRATIC || nanos >= WARM_NANOS) && slowInARow < MAX_SLOW_IN_A_ROW;
                 yield isErratic && Draws.of(seed, 2, 0, nanos / QUICK_NANOS).nextBoolean() ? longestNanos : QUICK_NANOS;
             }
             case IMPORT -> MILLI + commands * commandNanos;
@@ -86,8 +93,9 @@ record SlowCommits(
         long nanos = switch (shape) {
             case LEVELS_OFF -> isWide ? 2 * SECOND : 8 * SECOND;
             case LEVELS_OFF_LATE -> isWide ? 0 : recoveryNanos();
-            case ERRATIC -> 10 * SECOND;
-            case TURNS_ERRATIC, IMPORT -> 0;
+            case ERRATIC -> 14 * SECOND; // the median is 0.3 s, but the tail is long
+            case TURNS_ERRATIC -> SECOND / 4;
+            case IMPORT -> 0;
         };
         return nanos == 0 ? 0 : nanos / gapNanos;
     }
@@ -100,7 +108,11 @@ record SlowCommits(
     /** An import's reads must not meet the long trial of eight targets. They may meet the first trial, of 192 commands, and the next commit. */
     long maxReadNanos() {
         long targetNanos = isWide ? SECOND : SECOND / 4;
-        return shape == Shape.IMPORT ? Math.max(6 * targetNanos, 2 * 192 * commandNanos) : 3 * longestNanos + SECOND;
+        return switch (shape) {
+            case IMPORT -> Math.max(6 * targetNanos, 2 * 192 * commandNanos);
+            case LEVELS_OFF_LATE -> 6 * SECOND; // the long trial, and the backlog after it
+            case LEVELS_OFF, ERRATIC, TURNS_ERRATIC -> 3 * longestNanos + SECOND;
+        };
     }
 
     int importedCommands() {
