@@ -145,7 +145,7 @@ final class HealthyRun {
             unreadySinceNanos = unreadySinceNanos < 0 ? cluster.nowNanos() : unreadySinceNanos;
             longestUnreadyNanos = Math.max(longestUnreadyNanos, cluster.nowNanos() - unreadySinceNanos);
         }
-        if (workload.slowCommits().isPresent()) {
+        if (workload.slowCommits().isPresent() && termStartsNanos.isEmpty()) {
             cluster.voters()
                     .forEach(server -> expectServing(server.node(MAIN_GROUP).health()));
         }
@@ -175,7 +175,9 @@ final class HealthyRun {
     }
 
     private void judge(SlowCommits commits) {
-        if (!termStartsNanos.isEmpty()) {
+        // Each disk is erratic by itself, so a follower can be twice as fast for seconds while the leader refuses.
+        boolean mayTransfer = commits.shape() == SlowCommits.Shape.ERRATIC && refusals() > 0;
+        if (termStartsNanos.size() > (mayTransfer ? 1 : 0)) {
             report(Rule.SLOW_COMMITS, "terms began at " + termStartsNanos + " ns");
         }
         if (traffic.slowestCheapReadNanos() > commits.maxReadNanos()) {
@@ -186,9 +188,9 @@ final class HealthyRun {
         long harmed = 0;
         for (Request request : cluster.requests) {
             boolean isRefused = commits.refusesLate() && request.failure instanceof ProposalRefusedException;
-            if (!request.hasEnded() || (request.failure != null && !isRefused)) {
+            if (!request.hasEnded() || (request.failure != null && !isRefused && !mayFail(request, 0))) {
                 report(Rule.SLOW_COMMITS, request + " did not succeed: " + request.failure);
-            } else if (isRefused || request.endedNanos - request.sentNanos > lateNanos) {
+            } else if (request.failure != null || request.endedNanos - request.sentNanos > lateNanos) {
                 harmed++;
                 if (request.sentNanos > commits.recoveryNanos()) {
                     report(Rule.SLOW_COMMITS, request + " was still refused or late");
