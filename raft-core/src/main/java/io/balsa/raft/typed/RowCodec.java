@@ -1,6 +1,8 @@
 package io.balsa.raft.typed;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.runtime.state.ChangeScope;
 import io.balsa.raft.table.RowLoss;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -169,7 +171,11 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
         return escaped(text.length() <= MAX_SHOWN_KEY_CHARS ? text : text.substring(0, MAX_SHOWN_KEY_CHARS) + "...");
     }
 
+    /** A command's result may quote a message, so a command below the level of {@code TABLE_KEYS} gets the text that it always got. */
     static String escaped(String text) {
+        if (!LibraryFeature.TABLE_KEYS.isActiveAt(ChangeScope.levelWithoutNode())) {
+            return text;
+        }
         return UNPRINTABLE
                 .matcher(text)
                 .replaceAll(match -> match.group()

@@ -148,6 +148,15 @@ class StateTableTest {
     }
 
     @Test
+    void commandBelowLevel6GetsTheMessageOfEarlierReleases() {
+        inCommand(() -> {
+            rows.put("a\n", "x");
+
+            assertThatThrownBy(() -> rows.get("a\n")).hasMessageStartingWith("row a\n of table rows");
+        });
+    }
+
+    @Test
     void onlyTheFirstWriterDecodesARow() throws IOException {
         AtomicLong decodes = new AtomicLong();
         var counted = new OneTable<Long, Long>(
