@@ -72,6 +72,10 @@ record Build(String name, String classPath, int libraryLevel) {
         return of(trees().get(4));
     }
 
+    static Build seventhRelease() throws IOException {
+        return of(trees().get(6));
+    }
+
     /** The {@link #releases} before the latest. */
     static List<Build> earlierReleases() throws IOException {
         List<Build> releases = releases();

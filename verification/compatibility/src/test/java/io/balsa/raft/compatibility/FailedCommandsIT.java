@@ -45,7 +45,8 @@ class FailedCommandsIT {
     @DisplayName(
             "a bad value fails only its command and stops no node of the latest release, and levelChanged runs once")
     void besideTheLatestRelease() throws IOException {
-        bootstrap(CURRENT, Build.latestRelease(), Build.FIFTH_LEVEL);
+        Build release = Build.latestRelease();
+        bootstrap(CURRENT, release, release.libraryLevel());
 
         catchErrors(/* keepsDuplicates= */ false);
         refuseTheMigration();

@@ -10,6 +10,7 @@ import io.balsa.raft.compatibility.driver.Client;
 import io.balsa.raft.compatibility.driver.Server;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.remote.RaftClient;
+import io.balsa.raft.remote.RemoteGroup;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import java.io.IOException;
@@ -270,6 +271,11 @@ final class MixedCluster implements AutoCloseable {
         return IntStream.range(0, peers.size())
                 .mapToObj(i -> Member.of(i + 1, peers.get(i).toString()))
                 .toList();
+    }
+
+    /** A group as this build's client reaches it. */
+    RemoteGroup group(int group) {
+        return client.group(group);
     }
 
     AdminClient admin() {
