@@ -1,5 +1,6 @@
 package io.balsa.raft.typed;
 
+import io.balsa.raft.Command;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ChangeScope;
 import io.balsa.raft.runtime.state.TypedState;
@@ -20,9 +21,7 @@ final class StateAccess extends TypedState {
     @Override
     protected void join(ChangeScope scope) {
         joined = scope;
-        if (machine.wantsFullTrial()) {
-            scope.addToTrials(this);
-        }
+        scope.add(this, machine.wantsFullTrial());
     }
 
     @Override
@@ -62,6 +61,18 @@ final class StateAccess extends TypedState {
         return current;
     }
 
+    /** Whether a node runs the state machine, which may show only now that it gets this command. */
+    boolean hasNode(Command command) {
+        if (joinCurrent() != null) {
+            return true;
+        }
+        ChangeScope scope = ChangeScope.of(command);
+        if (scope != null) {
+            join(scope);
+        }
+        return scope != null;
+    }
+
     /** A node finds a wrapped state machine only in its first change, and a query may come before that. */
     void setInQuery(boolean inQuery) {
         isInQuery = inQuery;
@@ -75,7 +86,7 @@ final class StateAccess extends TypedState {
     @Nullable
     ChangeScope toWrite(String table) {
         ChangeScope scope = joinCurrent();
-        if (scope == null ? isInQuery : !scope.isRunner() && !scope.includesThread(scope.change())) {
+        if (scope == null ? isInQuery : !scope.admitsWrite()) {
             throw new IllegalStateException("table " + table + " is written outside a command, expire, levelChanged or"
                     + " a restore, so only this replica would change; propose a command instead");
         }
@@ -86,8 +97,7 @@ final class StateAccess extends TypedState {
     @Nullable
     ChangeScope toUndoState() {
         ChangeScope scope = joinCurrent();
-        boolean isInChange = scope != null && (scope.isRunner() || scope.includesThread(scope.change()));
-        return scope != null && isInChange && scope.needsUndoStep() ? scope : null;
+        return scope != null && scope.admitsWrite() && scope.needsUndoStep() ? scope : null;
     }
 
     /** Whether commands can run between this thread's steps. They cannot during a change or a query. */

@@ -491,6 +491,9 @@ final class ArchitectureTest {
                 && call.getOrigin().getName().equals(call.getName())) {
             return false; // an override that passes the application's own call on
         }
+        if (call.getOrigin().getName().equals("awaitWorkers") && call.getName().equals("commonPool")) {
+            return false; // it gives the pool no task, and watches the application's own tasks for a bounded time
+        }
         boolean hasExecutor =
                 call.getTarget().getRawParameterTypes().stream().anyMatch(type -> type.isEquivalentTo(Executor.class));
         return call.getName().matches("commonPool|parallel(Stream|Sort)?|delayedExecutor|orTimeout|completeOnTimeout")

@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What three nodes do with the tables of a typed state machine, at library levels 5 and 6. */
@@ -188,6 +190,24 @@ class TablesOnNodesTest {
         restartAll();
 
         expectEverywhere("new [b=2]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, new [b=2]", "6, old []"})
+    void aWrapperThatAppliesOnItsOwnThreadFollowsTheLevel(int level, String contents) {
+        wrapper = machine -> command -> {
+            try {
+                return CompletableFuture.supplyAsync(() -> machine.apply(command), task -> new Thread(task).start())
+                        .join();
+            } catch (CompletionException e) {
+                throw (RuntimeException) e.getCause();
+            }
+        };
+        start(level);
+
+        assertThat(propose(TablesOnNodesTest::writeAndFail)).isCompletedExceptionally();
+
+        expectEverywhere(contents);
     }
 
     private void restartAll() {

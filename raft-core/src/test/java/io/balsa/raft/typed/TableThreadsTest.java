@@ -3,6 +3,7 @@ package io.balsa.raft.typed;
 import static io.balsa.raft.typed.TableMachines.restored;
 import static io.balsa.raft.typed.TableMachines.saved;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -22,6 +23,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -164,6 +166,61 @@ class TableThreadsTest {
         propose(doubling).join();
 
         assertThat(sum(rows.range().stream())).isEqualTo(10 + 2 * 199);
+    }
+
+    @Test
+    void workersOfAFailedParallelStreamWriteIntoNoLaterCommand() {
+        AtomicLong commands = new AtomicLong();
+        machine.next = () -> {
+            boolean fails = commands.incrementAndGet() % 2 == 1;
+            LongStream.range(0, 4_000).parallel().forEach(key -> {
+                if (fails && key == 2_600) {
+                    fail();
+                }
+                rows.put(fails ? 10_000 + key : -1 - key, 0L);
+            });
+        };
+
+        Stream.generate(() -> node.propose(new byte[0]))
+                .limit(20)
+                .toList()
+                .get(19)
+                .join();
+
+        assertThat(rows.size()).isEqualTo(200 + 4_000);
+    }
+
+    @Test
+    void holderOfTheCommandsLockMayReadButNotWrite() {
+        CompletableFuture<Applied> command;
+        synchronized (machine) {
+            command = propose(() -> {
+                rows.remove(1L);
+                synchronized (machine) {
+                    rows.remove(2L);
+                }
+            });
+            await().until(() -> rows.size() == 199);
+
+            assertThat(rows.get(3L)).contains(1L);
+            assertThatThrownBy(() -> rows.remove(3L)).hasMessageStartingWith(OUTSIDE);
+        }
+
+        command.join();
+        assertThat(rows.size()).isEqualTo(198);
+    }
+
+    @Test
+    void threadThatTheCommandJoinsWithATimeoutMayWrite() {
+        propose(() -> {
+                    rows.remove(0L);
+                    Thread helper = new Thread(() -> rows.remove(1L));
+                    helper.start();
+                    assertThatCode(() -> helper.join(60_000)).doesNotThrowAnyException();
+                })
+                .join();
+
+        assertThat(rows.size()).isEqualTo(198);
     }
 
     @Test

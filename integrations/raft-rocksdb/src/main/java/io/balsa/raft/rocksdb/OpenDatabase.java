@@ -63,11 +63,11 @@ final class OpenDatabase implements AutoCloseable {
     }
 
     ScopedBatch forReading() {
-        return new ScopedBatch(db, batch, tuning, ScopedBatch.Access.READ, onWrite, () -> {});
+        return new ScopedBatch(db, batch, tuning, ScopedBatch.Access.READ, onWrite);
     }
 
-    ScopedBatch forWriting(Runnable beforeFirstWrite) {
-        return new ScopedBatch(db, batch, tuning, ScopedBatch.Access.WRITE, onWrite, beforeFirstWrite);
+    ScopedBatch forWriting() {
+        return new ScopedBatch(db, batch, tuning, ScopedBatch.Access.WRITE, onWrite);
     }
 
     /** A save point that is not needed stays until the batch is written, which saves a native call. */

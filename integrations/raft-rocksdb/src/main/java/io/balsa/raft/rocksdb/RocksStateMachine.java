@@ -89,11 +89,12 @@ public sealed class RocksStateMachine implements DurableStateMachine, FileSnapsh
     /** A node undoes a failed command once the exception reaches the node. Without a node, as in a unit test, this method does. */
     @Override
     public synchronized byte[] apply(Command command) {
-        return ChangeScope.current() == null ? ChangeScope.runCommand(() -> execute(command)) : execute(command);
-    }
-
-    private byte[] execute(Command command) {
+        ChangeScope scope = ChangeScope.of(command);
+        if (scope == null) {
+            return ChangeScope.runCommand(() -> apply(command));
+        }
         return call("apply a command to", ScopedBatch.Access.WRITE, batch -> {
+            batch.beforeFirstWrite(() -> prepareUndo(scope));
             if (usesTime()) {
                 batch.setTime(command.time());
             }
@@ -138,7 +139,7 @@ public sealed class RocksStateMachine implements DurableStateMachine, FileSnapsh
     /** Runs application code. A read that met a corrupt file fails the call, even if that code has caught or wrapped the error. */
     private <T> T call(String action, ScopedBatch.Access access, Call<T> call) {
         try (ScopedBatch batch = access == ScopedBatch.Access.WRITE
-                ? database().forWriting(this::prepareUndo)
+                ? database().forWriting()
                 : database().forReading()) {
             try {
                 T result = call.run(batch);
@@ -153,9 +154,8 @@ public sealed class RocksStateMachine implements DurableStateMachine, FileSnapsh
         }
     }
 
-    private void prepareUndo() {
-        ChangeScope scope = ChangeScope.current();
-        if (database != null && scope != null && scope.needsUndoStep()) {
+    private void prepareUndo(ChangeScope scope) {
+        if (database != null && scope.needsUndoStep()) {
             database.setSavePoint();
             scope.onUndo(this::undo);
         }

@@ -26,26 +26,22 @@ final class ScopedBatch implements RocksBatch, AutoCloseable {
     private final ColumnFamilyHandle data; // without this handle, the batch would ignore a custom comparator
     private final Tuning tuning;
     private final LongConsumer onWrite; // takes the bytes added to the batch
-    private final Runnable beforeFirstWrite;
-    private boolean hasWritten;
+    private @Nullable Runnable beforeFirstWrite;
     private Access access;
     private long time = NO_TIME;
     private @Nullable RocksDBException corruption;
 
-    ScopedBatch(
-            RocksDB db,
-            WriteBatchWithIndex batch,
-            Tuning tuning,
-            Access access,
-            LongConsumer onWrite,
-            Runnable beforeFirstWrite) {
+    ScopedBatch(RocksDB db, WriteBatchWithIndex batch, Tuning tuning, Access access, LongConsumer onWrite) {
         this.db = db;
         this.batch = batch;
         this.data = db.getDefaultColumnFamily();
         this.tuning = tuning;
         this.access = access;
         this.onWrite = onWrite;
-        this.beforeFirstWrite = beforeFirstWrite;
+    }
+
+    void beforeFirstWrite(Runnable action) {
+        beforeFirstWrite = action;
     }
 
     void setTime(long now) {
@@ -120,9 +116,9 @@ final class ScopedBatch implements RocksBatch, AutoCloseable {
         if (access != Access.WRITE) {
             throw new IllegalStateException("cannot write during a scan or a query");
         }
-        if (!hasWritten) {
-            hasWritten = true;
+        if (beforeFirstWrite != null) {
             beforeFirstWrite.run();
+            beforeFirstWrite = null;
         }
     }
 

@@ -1,11 +1,20 @@
 package io.balsa.raft.runtime.state;
 
+import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.Levels;
 import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.runtime.state.HelperThreads.Verdict;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -30,6 +39,9 @@ public final class ChangeScope {
     // The value is an array of objects, so that a pooled thread keeps no class of this library loaded.
     private static final ThreadLocal<@Nullable Object[]> CURRENT = ThreadLocal.withInitial(() -> new Object[1]);
 
+    private static final Set<ChangeScope> OF_NODES =
+            Collections.newSetFromMap(new WeakHashMap<>()); // guarded by itself
+
     private final AtomicLong change = new AtomicLong(); // odd while a change is open
     private volatile int libraryLevel;
     private volatile boolean released;
@@ -40,16 +52,43 @@ public final class ChangeScope {
     private Writes writes = Writes.KEPT;
     private @Nullable Runnable onTrialStep;
     private boolean hasWritten;
+    private @Nullable Command running;
     private @Nullable Object outer;
 
     // Added to under this object's lock, because a command's helper threads may write different tables at once.
     private @Nullable List<Runnable> undoSteps;
-    private volatile List<Thread> helpers = List.of();
+    private volatile Map<Thread, Verdict> helpers = Map.of();
+    private volatile @Nullable ForkJoinPool helperPool;
+    private long helperWrites;
 
+    private volatile boolean hasTypedState;
     private volatile List<TypedState> tried = List.of();
 
-    ChangeScope(int libraryLevel) {
+    private ChangeScope(int libraryLevel) {
         this.libraryLevel = libraryLevel;
+    }
+
+    static ChangeScope ofNode() {
+        ChangeScope scope = new ChangeScope(Levels.BASELINE.library());
+        synchronized (OF_NODES) {
+            OF_NODES.add(scope);
+        }
+        return scope;
+    }
+
+    /** The scope in which this command runs, even if a wrapper has passed the command to another thread; null if no node runs it. */
+    @SuppressWarnings("ReferenceEquality") // only the node's own object proves it
+    public static @Nullable ChangeScope of(Command command) {
+        ChangeScope current = current();
+        if (current != null) {
+            return current;
+        }
+        synchronized (OF_NODES) {
+            return OF_NODES.stream()
+                    .filter(scope -> scope.running == command)
+                    .findAny()
+                    .orElse(null);
+        }
     }
 
     /** The scope whose change this thread is running; null if there is none. */
@@ -81,11 +120,11 @@ public final class ChangeScope {
         if (scope == null) {
             return withoutNode(() -> runCommand(command));
         }
-        scope.beginCommand();
+        scope.beginCommand(null);
         try {
             return command.get();
         } catch (CommandFailedException e) {
-            var unused = scope.undo();
+            var unused = scope.undoAfter(e);
             throw e;
         } finally {
             scope.keepWrites();
@@ -100,23 +139,31 @@ public final class ChangeScope {
         outer = current[0];
         current[0] = this;
         runner = Thread.currentThread();
-        change.setRelease(change.getPlain() + 1);
+        advance(1);
     }
 
     public void close() {
         keepWrites();
         runner = null;
-        if (!helpers.isEmpty()) {
-            helpers = List.of();
-        }
-        change.setRelease(change.getPlain() + 1);
+        running = null;
+        advance(1);
         CURRENT.get()[0] = outer;
         outer = null;
     }
 
-    void beginCommand() {
+    private void advance(int amount) {
+        change.setRelease(change.getPlain() + amount);
+        if (!helpers.isEmpty()) {
+            helpers = Map.of();
+        }
+    }
+
+    /** Each command of a batch counts as a change of its own. */
+    void beginCommand(@Nullable Command command) {
         keepWrites();
         writes = Writes.OF_COMMAND;
+        running = command == null ? running : command;
+        advance(2);
     }
 
     /** Ends the running command, if any. */
@@ -126,8 +173,15 @@ public final class ChangeScope {
         undoSteps = null;
     }
 
-    /** Undoes the running command. Returns false if the library level makes it keep some writes. */
-    boolean undo() {
+    /** Undoes the running command, which has failed. Returns false if the library level makes it keep some writes. */
+    boolean undoAfter(Throwable failure) {
+        if (hasTypedState) {
+            HelperThreads.awaitWorkers(failure, helperPool, this::helperWrites);
+        }
+        return undo();
+    }
+
+    private boolean undo() {
         boolean isUndone = undoesWrites() || !hasWritten;
         List<Runnable> steps = Objects.requireNonNullElse(undoSteps, List.of());
         keepWrites();
@@ -143,6 +197,9 @@ public final class ChangeScope {
         writes = Writes.DISCARDED;
         try {
             call.run();
+        } catch (RuntimeException e) {
+            var unused = undoAfter(e);
+            throw e;
         } finally {
             try {
                 var unused = undo();
@@ -204,9 +261,10 @@ public final class ChangeScope {
         return libraryLevel;
     }
 
-    /** Includes a state machine in the trials. Called by the runner, or before the node starts. */
-    public void addToTrials(TypedState state) {
-        if (!tried.contains(state)) {
+    /** Notes a typed state machine, and whether it takes part in the trials. */
+    public void add(TypedState state, boolean wantsTrial) {
+        hasTypedState = true;
+        if (wantsTrial && !tried.contains(state)) {
             List<TypedState> all = new ArrayList<>(tried);
             all.add(state);
             tried = List.copyOf(all);
@@ -228,33 +286,59 @@ public final class ChangeScope {
         return isApplyThread.getAsBoolean();
     }
 
-    /** Whether this change is open, and this thread is not known to work for it. */
+    /** Whether this change is open, and this thread is neither its runner nor has been judged during it. */
     public boolean isForeign(long number) {
-        return !isRunner() && isOpen(number) && !helpers.contains(Thread.currentThread());
+        return !isRunner() && isOpen(number) && !helpers.containsKey(Thread.currentThread());
     }
 
     private boolean isOpen(long number) {
         return (number & 1) == 1 && change.get() == number;
     }
 
-    /** Whether this thread works for this change. Another thread than the runner waits until that is clear; see {@link HelperThreads}. */
+    /** Whether this thread sees the writes of this change. Another thread than the runner waits for its {@link HelperThreads verdict}. */
     public boolean includesThread(long number) {
-        if (isForeign(number)) {
-            Thread owner = runner;
-            if (owner == null || !HelperThreads.isAwaitedBy(owner, () -> isOpen(number))) {
-                return false;
-            }
-            addHelper(number);
-        }
-        return isOpen(number);
+        return isForeign(number) ? judge(number) != Verdict.UNRELATED : isOpen(number);
     }
 
-    private synchronized void addHelper(long number) {
-        List<Thread> all = new ArrayList<>(helpers);
-        all.add(Thread.currentThread());
+    /** Whether this thread may write now. A replay below level 6 must not refuse a write that an earlier release made. */
+    public boolean admitsWrite() {
+        if (isRunner()) {
+            return true;
+        }
+        long number = change.get();
+        Verdict verdict = helpers.get(Thread.currentThread()) == Verdict.HELPER ? Verdict.HELPER : judge(number);
+        boolean admitted = verdict == Verdict.HELPER
+                || (verdict == Verdict.UNCLEAR && !LibraryFeature.UNDONE_COMMANDS.isActiveAt(libraryLevel));
+        if (admitted) {
+            onHelperWrite();
+        }
+        return admitted && isOpen(number);
+    }
+
+    private synchronized void onHelperWrite() {
+        helperWrites++;
+        helperPool = ForkJoinTask.inForkJoinPool() ? ForkJoinTask.getPool() : helperPool;
+    }
+
+    private synchronized long helperWrites() {
+        return helperWrites;
+    }
+
+    private Verdict judge(long number) {
+        Thread owner = runner;
+        Verdict verdict = owner == null ? Verdict.UNRELATED : HelperThreads.judge(owner, () -> isOpen(number));
+        if (verdict != Verdict.UNRELATED) {
+            addHelper(number, verdict);
+        }
+        return verdict;
+    }
+
+    private synchronized void addHelper(long number, Verdict verdict) {
+        Map<Thread, Verdict> all = new HashMap<>(helpers);
+        all.put(Thread.currentThread(), verdict);
         helpers = all;
         if (!isOpen(number)) {
-            helpers = List.of(); // the runner may have missed this thread; a helper of the next change just asks again
+            helpers = Map.of(); // the runner may have missed this thread; a helper of the next change just asks again
         }
     }
 

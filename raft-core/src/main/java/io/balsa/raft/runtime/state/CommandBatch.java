@@ -84,7 +84,7 @@ final class CommandBatch extends AbstractList<Command> implements RandomAccess {
     }
 
     private void accept(Consumer<? super Command> action, Command command) {
-        changes.beginCommand();
+        changes.beginCommand(command);
         try {
             action.accept(command);
             changes.keepWrites();

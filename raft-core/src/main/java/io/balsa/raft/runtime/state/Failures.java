@@ -118,16 +118,16 @@ public final class Failures {
             if (offer.isPresent() && !passedByAllReleases) {
                 var unused = offer.get().undo().get();
             }
-            undoWrites();
+            undoWrites(thrown);
             return record(index, failure, passedByAllReleases);
         }
         UndoOffer accepted = offer.filter(open -> open.isCauseOf(thrown)).orElseThrow(() -> thrown);
-        undoWrites();
+        undoWrites(thrown);
         return record(index, accepted.undo().get(), false);
     }
 
-    private void undoWrites() {
-        if (!changes.undo() && onKeptWrites != null) {
+    private void undoWrites(Throwable thrown) {
+        if (!changes.undoAfter(thrown) && onKeptWrites != null) {
             onKeptWrites.run();
             onKeptWrites = null;
         }
