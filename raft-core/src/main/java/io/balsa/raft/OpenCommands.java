@@ -66,12 +66,15 @@ final class OpenCommands {
         boolean isQueued = !isInWindow(nextSequence) || !queued.isEmpty() || isDraining;
         long heldBytes = OversizedTurns.isOversized(command) ? queuedOversizedBytes : queuedBytes;
         boolean isFull = heldBytes > 0 && heldBytes + queuedBytesOf(command) > MAX_QUEUED_BYTES;
-        if (isFull || isBlocked(nextSequence)) {
-            return Optional.empty();
-        }
         SessionQueues limits = shared;
         boolean hasPlace = isInWindow(nextSequence); // which other sessions cannot take away
-        if (limits != null && !hasPlace && !limits.admits(allQueuedBytes(), queuedBytesOf(command))) {
+        if (isBlocked(nextSequence)) {
+            return Optional.empty();
+        } else if (isFull
+                || (limits != null && !hasPlace && !limits.admits(allQueuedBytes(), queuedBytesOf(command)))) {
+            if (limits != null && limits.limitsDelay() && isWindowLate()) {
+                harm.onFull(open.size());
+            }
             return Optional.empty();
         }
         // A large command's wait for its turn stands in for retries, which have no such limit either.

@@ -45,6 +45,16 @@ final class QueueHarm {
 
     /** The session has seen a late command. */
     void onLate(int openCommands) {
+        onLate(openCommands, /* isFull= */ false);
+    }
+
+    /** The session has refused a command for lack of space, while commands are late. The queue would have grown. */
+    void onFull(int openCommands) {
+        onLate(openCommands, /* isFull= */ true);
+    }
+
+    private void onLate(int openCommands, boolean isFull) {
+        boolean hasGrown = isFull || peak > peakBeforeStep + peakBeforeStep / STEP_DIVISOR;
         long nowNanos = clock.getAsLong();
         if (nowNanos - lateNanos >= CALM_NANOS) {
             isHarmful = false;
@@ -52,11 +62,11 @@ final class QueueHarm {
             restartGrowth(nowNanos);
         } else if (openCommands < peakBeforeStep / 2) { // the cluster has caught up, as between an import's batches
             restartGrowth(nowNanos);
-        } else if (nowNanos - stepNanos >= MIN_STEP_NANOS && peak > peakBeforeStep + peakBeforeStep / STEP_DIVISOR) {
+        } else if (nowNanos - stepNanos >= MIN_STEP_NANOS && hasGrown) {
             steps++;
             beginStep(nowNanos);
         }
-        isHarmful |= steps >= HARMFUL_STEPS && openCommands > peak;
+        isHarmful |= steps >= HARMFUL_STEPS && (isFull || openCommands > peak);
         peak = Math.max(peak, openCommands);
         lateNanos = nowNanos;
     }

@@ -118,9 +118,9 @@ public final class RaftConfig {
 
     /**
      * How much work a leader keeps in its log for the state machine, as the time that applying it should take. Further commands wait
-     * before the log. Raise it if a database's commits get cheaper per command only in long transactions. Reads under load then wait
-     * longer. Above the default, a node counts as lagging only from four times this value, and its state machine as stalled only from
-     * 20 times, even if {@link #silenceThreshold} is shorter. Elections and the detection of a dead leader do not depend on it. Use the
+     * before the log. Raise it if a database's commits get cheaper per command only in long transactions. Reads and writes under load then
+     * wait longer. Above the default, a node counts as lagging only from four times this value. Its state machine counts as stalled from
+     * 20 times, or from another {@link #silenceThreshold} than the default, but never before it lags. Elections and the detection of a dead leader do not depend on it. Use the
      * same value on all nodes. Default a quarter of the election timeout, range 1 ms to 10 min.
      */
     public Duration applyWindow() {

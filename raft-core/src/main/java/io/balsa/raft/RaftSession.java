@@ -43,7 +43,8 @@ import java.util.function.Supplier;
  * <ul>
  *   <li>a caller gives up on a late command, by completing its future in any way, such as {@code cancel} or {@code orTimeout}. A timed
  *       {@code get}, or a timeout on a derived stage, does not complete that future; or
- *   <li>commands are late, and the number of open commands has kept growing for ten seconds and has nearly doubled.
+ *   <li>commands are late, and the number of open commands has kept growing for ten seconds and has nearly doubled. A queue that refuses commands
+ *       for lack of space counts as growing.
  * </ul>
  *
  * <p>The session then refuses its late queued commands as {@code OVERLOADED}, at each proposal and each reply. While new commands keep

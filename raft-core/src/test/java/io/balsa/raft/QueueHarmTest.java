@@ -46,6 +46,18 @@ class QueueHarmTest {
     }
 
     @Test
+    void isHarmfulAfterTenSecondsAtItsLimitInBytes() {
+        int tick = 0;
+
+        for (; !harm.isHarmful() && tick < MINUTE; tick++) {
+            harm.onFull(4 * LATE);
+            nowNanos += TICK_NANOS;
+        }
+
+        assertThat(tick).isBetween(10 * SECOND, 11 * SECOND);
+    }
+
+    @Test
     void isHarmfulIfAnOverloadArrivesInClumps() {
         int period = 3 * SECOND;
 

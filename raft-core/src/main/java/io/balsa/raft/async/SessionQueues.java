@@ -72,6 +72,10 @@ public final class SessionQueues {
         maxDelayNanos = nanos;
     }
 
+    public boolean limitsDelay() {
+        return maxDelayNanos > 0;
+    }
+
     /** Returns a test of whether a command that is queued now has waited too long. */
     public BooleanSupplier beginWait() {
         long limitNanos = maxDelayNanos;

@@ -12,15 +12,15 @@ import io.balsa.raft.RaftConfig;
 public record LagLimits(long lagNanos, long stallNanos) {
     private static final int LAG_TARGETS = 4;
 
-    /** Twice the longest transaction that {@link ApplyPace} plans. */
-    private static final int STALL_TARGETS = 20;
+    /** The default {@code silenceThreshold}, in election timeouts. As many lags are twice the longest transaction that {@link ApplyPace} plans. */
+    private static final int DEFAULT_STALL_LAGS = 5;
 
     public static LagLimits of(RaftConfig config) {
         long timeoutNanos = config.electionTimeout().toNanos();
-        long targetNanos = config.applyWindow().toNanos();
+        long lagNanos =
+                Math.max(timeoutNanos, LAG_TARGETS * config.applyWindow().toNanos());
         long silenceNanos = config.silenceThreshold().toNanos();
-        return LAG_TARGETS * targetNanos > timeoutNanos
-                ? new LagLimits(LAG_TARGETS * targetNanos, Math.max(silenceNanos, STALL_TARGETS * targetNanos))
-                : new LagLimits(timeoutNanos, Math.max(silenceNanos, timeoutNanos));
+        boolean isDefault = silenceNanos == DEFAULT_STALL_LAGS * timeoutNanos;
+        return new LagLimits(lagNanos, isDefault ? DEFAULT_STALL_LAGS * lagNanos : Math.max(silenceNanos, lagNanos));
     }
 }

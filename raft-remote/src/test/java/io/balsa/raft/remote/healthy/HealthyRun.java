@@ -145,7 +145,8 @@ final class HealthyRun {
             unreadySinceNanos = unreadySinceNanos < 0 ? cluster.nowNanos() : unreadySinceNanos;
             longestUnreadyNanos = Math.max(longestUnreadyNanos, cluster.nowNanos() - unreadySinceNanos);
         }
-        if (workload.slowCommits().isPresent() && termStartsNanos.isEmpty()) {
+        boolean isNewTerm = termStartsNanos.stream().anyMatch(nanos -> cluster.nowNanos() - nanos < SECOND);
+        if (workload.slowCommits().isPresent() && !isNewTerm) {
             cluster.voters()
                     .forEach(server -> expectServing(server.node(MAIN_GROUP).health()));
         }
