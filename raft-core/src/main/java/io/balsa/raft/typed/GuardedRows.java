@@ -134,7 +134,7 @@ final class GuardedRows<K extends Comparable<? super K>> {
 
     /** Returns whether the write needs an undo step of its own. One capture undoes a whole change that is sure to be discarded. */
     private boolean beginWrite(ChangeScope scope) {
-        long change = scope.change();
+        long change = scope.threads().change();
         if (!scope.equals(writer) || writtenIn != change) {
             writer = scope;
             writtenIn = change;
@@ -170,7 +170,7 @@ final class GuardedRows<K extends Comparable<? super K>> {
             lock();
             ChangeScope scope = writer;
             long change = writtenIn;
-            if (scope == null || !scope.isForeign(change)) {
+            if (scope == null || !scope.threads().isForeign(change)) {
                 return;
             }
             unlock();
@@ -180,7 +180,7 @@ final class GuardedRows<K extends Comparable<? super K>> {
                 throw new IllegalStateException("table " + table + " is read outside a query while commands keep"
                         + " writing it; read it in a query, or let a query return the stream of a range");
             }
-            var unused = scope.includesThread(change);
+            var unused = scope.threads().includesThread(change);
         }
     }
 

@@ -50,7 +50,7 @@ final class StateAccess extends TypedState {
     @Nullable
     ChangeScope joinCurrent() {
         ChangeScope scope = node();
-        if (scope != null && scope.isRunner()) {
+        if (scope != null && scope.threads().isRunner()) {
             return scope;
         }
         ChangeScope current = ChangeScope.current();
@@ -103,7 +103,9 @@ final class StateAccess extends TypedState {
     /** Whether commands can run between this thread's steps. They cannot during a change or a query. */
     boolean isBesideCommands() {
         ChangeScope scope = node();
-        return scope != null && !scope.isApplyThread() && !scope.includesThread(scope.change());
+        return scope != null
+                && !scope.threads().isApplyThread()
+                && !scope.threads().includesThread(scope.threads().change());
     }
 
     /** Returns a test of whether a thread works for the change that is open now. Without a node, every thread does. */
@@ -112,8 +114,8 @@ final class StateAccess extends TypedState {
         if (scope == null) {
             return () -> true;
         }
-        long change = scope.change();
-        return () -> scope.includesThread(change);
+        long change = scope.threads().change();
+        return () -> scope.threads().includesThread(change);
     }
 
     boolean isActive(LibraryFeature feature) {

@@ -27,6 +27,7 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ChangeScope;
+import io.balsa.raft.runtime.state.ChangeThreads;
 import io.balsa.raft.runtime.state.TypedState;
 import io.balsa.raft.runtime.state.ValueFormat;
 import java.io.ObjectInputStream;
@@ -327,7 +328,12 @@ final class ArchitectureTest {
             .resideInAPackage(packageOf("typed"))
             .should()
             .dependOnClassesThat(resideInAPackage(packageOf("runtime"))
-                    .and(not(belongToAnyOf(ApplyScope.class, ValueFormat.class, ChangeScope.class, TypedState.class))));
+                    .and(not(belongToAnyOf(
+                            ApplyScope.class,
+                            ValueFormat.class,
+                            ChangeScope.class,
+                            ChangeThreads.class,
+                            TypedState.class))));
 
     @ArchTest
     static final ArchRule TABLE = importsOnlyAllowed("table");

@@ -134,7 +134,7 @@ public final class ApplyAgent extends AbstractAgent {
         this.completer = completer;
         this.pendingBytes = pendingBytes;
         this.probe = probe;
-        replicated.changes().setApplyThread(this::runsOnCurrentThread);
+        replicated.changes().threads().setApplyThread(this::runsOnCurrentThread);
     }
 
     /** Makes a cycle stop applying after a while, because callers or other groups wait. Call it before the agent starts. */

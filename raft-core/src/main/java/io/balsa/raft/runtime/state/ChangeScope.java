@@ -4,19 +4,12 @@ import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.Levels;
 import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.state.HelperThreads.Verdict;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinTask;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,13 +35,11 @@ public final class ChangeScope {
     private static final Set<ChangeScope> OF_NODES =
             Collections.newSetFromMap(new WeakHashMap<>()); // guarded by itself
 
-    private final AtomicLong change = new AtomicLong(); // odd while a change is open
+    private final ChangeThreads threads = new ChangeThreads();
     private volatile int libraryLevel;
     private volatile boolean released;
-    private volatile BooleanSupplier isApplyThread = () -> false;
 
     // Published by the change's number.
-    private @Nullable Thread runner;
     private Writes writes = Writes.KEPT;
     private @Nullable Runnable onTrialStep;
     private boolean hasWritten;
@@ -57,9 +48,6 @@ public final class ChangeScope {
 
     // Added to under this object's lock, because a command's helper threads may write different tables at once.
     private @Nullable List<Runnable> undoSteps;
-    private volatile Map<Thread, Verdict> helpers = Map.of();
-    private volatile @Nullable ForkJoinPool helperPool;
-    private long helperWrites;
 
     private volatile boolean hasTypedState;
     private volatile List<TypedState> tried = List.of();
@@ -138,24 +126,15 @@ public final class ChangeScope {
         @Nullable Object[] current = CURRENT.get();
         outer = current[0];
         current[0] = this;
-        runner = Thread.currentThread();
-        advance(1);
+        threads.open();
     }
 
     public void close() {
         keepWrites();
-        runner = null;
         running = null;
-        advance(1);
+        threads.close();
         CURRENT.get()[0] = outer;
         outer = null;
-    }
-
-    private void advance(int amount) {
-        change.setRelease(change.getPlain() + amount);
-        if (!helpers.isEmpty()) {
-            helpers = Map.of();
-        }
     }
 
     /** Each command of a batch counts as a change of its own. */
@@ -163,7 +142,7 @@ public final class ChangeScope {
         keepWrites();
         writes = Writes.OF_COMMAND;
         running = command == null ? running : command;
-        advance(2);
+        threads.next();
     }
 
     /** Ends the running command, if any. */
@@ -176,7 +155,7 @@ public final class ChangeScope {
     /** Undoes the running command, which has failed. Returns false if the library level makes it keep some writes. */
     boolean undoAfter(Throwable failure) {
         if (hasTypedState) {
-            HelperThreads.awaitWorkers(failure, helperPool, this::helperWrites);
+            threads.awaitWorkers(failure);
         }
         return undo();
     }
@@ -237,11 +216,6 @@ public final class ChangeScope {
         }
     }
 
-    /** Sets the test of whether a thread is running the replica's changes and queries. Called before the agents start. */
-    public void setApplyThread(BooleanSupplier test) {
-        isApplyThread = test;
-    }
-
     void setLibraryLevel(int level) {
         libraryLevel = level;
     }
@@ -271,75 +245,13 @@ public final class ChangeScope {
         }
     }
 
-    /** The number of the open change, or a number that no change has. */
-    public long change() {
-        return change.get();
-    }
-
-    /** Whether this thread has opened a change. */
-    @SuppressWarnings("ReferenceEquality") // a thread's identity
-    public boolean isRunner() {
-        return runner == Thread.currentThread();
-    }
-
-    public boolean isApplyThread() {
-        return isApplyThread.getAsBoolean();
-    }
-
-    /** Whether this change is open, and this thread is neither its runner nor has been judged during it. */
-    public boolean isForeign(long number) {
-        return !isRunner() && isOpen(number) && !helpers.containsKey(Thread.currentThread());
-    }
-
-    private boolean isOpen(long number) {
-        return (number & 1) == 1 && change.get() == number;
-    }
-
-    /** Whether this thread sees the writes of this change. Another thread than the runner waits for its {@link HelperThreads verdict}. */
-    public boolean includesThread(long number) {
-        return isForeign(number) ? judge(number) != Verdict.UNRELATED : isOpen(number);
+    public ChangeThreads threads() {
+        return threads;
     }
 
     /** Whether this thread may write now. A replay below level 6 must not refuse a write that an earlier release made. */
     public boolean admitsWrite() {
-        if (isRunner()) {
-            return true;
-        }
-        long number = change.get();
-        Verdict verdict = helpers.get(Thread.currentThread()) == Verdict.HELPER ? Verdict.HELPER : judge(number);
-        boolean admitted = verdict == Verdict.HELPER
-                || (verdict == Verdict.UNCLEAR && !LibraryFeature.UNDONE_COMMANDS.isActiveAt(libraryLevel));
-        if (admitted) {
-            onHelperWrite();
-        }
-        return admitted && isOpen(number);
-    }
-
-    private synchronized void onHelperWrite() {
-        helperWrites++;
-        helperPool = ForkJoinTask.inForkJoinPool() ? ForkJoinTask.getPool() : helperPool;
-    }
-
-    private synchronized long helperWrites() {
-        return helperWrites;
-    }
-
-    private Verdict judge(long number) {
-        Thread owner = runner;
-        Verdict verdict = owner == null ? Verdict.UNRELATED : HelperThreads.judge(owner, () -> isOpen(number));
-        if (verdict != Verdict.UNRELATED) {
-            addHelper(number, verdict);
-        }
-        return verdict;
-    }
-
-    private synchronized void addHelper(long number, Verdict verdict) {
-        Map<Thread, Verdict> all = new HashMap<>(helpers);
-        all.put(Thread.currentThread(), verdict);
-        helpers = all;
-        if (!isOpen(number)) {
-            helpers = Map.of(); // the runner may have missed this thread; a helper of the next change just asks again
-        }
+        return threads.isRunner() || threads.admitsHelper(!LibraryFeature.UNDONE_COMMANDS.isActiveAt(libraryLevel));
     }
 
     public boolean isInCommand() {
@@ -376,7 +288,7 @@ public final class ChangeScope {
     /** A table has read or written a row. */
     public void onRowUsed() {
         Runnable step = onTrialStep;
-        if (step != null && isRunner()) {
+        if (step != null && threads.isRunner()) {
             step.run();
         }
     }
