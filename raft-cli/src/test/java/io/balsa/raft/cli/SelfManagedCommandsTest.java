@@ -161,8 +161,7 @@ class SelfManagedCommandsTest {
         startThree();
         long removed = follower();
         long leader = cluster.leader().identity().node().value();
-        assertThat(admin(leader, "remove", removed).exitCode()).isZero();
-        await().until(() -> cluster.node(removed).health().has(RaftHealth.Kind.NO_MEMBER));
+        removeForGood(leader, removed);
         assertThat(admin(leader, "upgrade", "--application", 2).exitCode()).isZero();
         AdminClient client = AdminClient.builder()
                 .servers(List.of(URI.create(cluster.url(removed))))
@@ -227,6 +226,23 @@ class SelfManagedCommandsTest {
             cluster.start(id, POLICY);
         }
         awaitDoctor(1, 0, "all 3 servers are healthy");
+    }
+
+    /** A node that is removed before a leader has confirmed its membership still asks to join, and is added again. */
+    private void removeForGood(long leader, long id) {
+        assertThat(admin(leader, "remove", id).exitCode()).isZero();
+        await().atMost(Duration.ofSeconds(60))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> {
+                    boolean staysOut = cluster.node(id).health().problems().stream()
+                            .anyMatch(problem -> problem.kind() == RaftHealth.Kind.NO_MEMBER
+                                    && problem.sentence().contains("only if it is restarted"));
+                    if (!staysOut) {
+                        admin(leader, "remove", id);
+                    }
+                    return staysOut;
+                });
     }
 
     private long follower() {
