@@ -179,6 +179,12 @@ public final class RowTree<K extends Comparable<? super K>, V> {
         return new Cursor<>(range, view);
     }
 
+    /** The first row in the range's order; null if the range has none. */
+    public Map.@Nullable Entry<K, V> first(KeyRange<K> range) {
+        Iterator<Map.Entry<K, V>> rows = scan(range, Map::entry);
+        return rows.hasNext() ? rows.next() : null;
+    }
+
     @SuppressWarnings("unchecked") // put is the only source of a leaf's keys and slots
     private final class Cursor<T> implements Iterator<T> {
         private final KeyRange<K> range;

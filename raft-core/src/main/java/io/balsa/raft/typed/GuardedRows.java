@@ -68,10 +68,7 @@ final class GuardedRows<K extends Comparable<? super K>> {
     }
 
     Map.@Nullable Entry<K, byte[]> first(KeyRange<K> range) {
-        return read(() -> {
-            Iterator<Map.Entry<K, byte[]>> rows = tree.scan(range, Map::entry);
-            return rows.hasNext() ? rows.next() : null;
-        });
+        return read(() -> tree.first(range));
     }
 
     /** After a write, the iterator continues behind the key that it returned last. */

@@ -4,6 +4,8 @@ import io.balsa.raft.Command;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ChangeScope;
 import io.balsa.raft.runtime.state.TypedState;
+import io.balsa.raft.table.RowTree;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +14,8 @@ final class StateAccess extends TypedState {
 
     private final TypedStateMachine<?, ?, ?, ?> machine;
     private volatile @Nullable ChangeScope joined;
-    private boolean isInQuery;
+    private final ViewQueries views = new ViewQueries();
+    private boolean isInQuery; // on the apply thread; queries on views do not set it
 
     StateAccess(TypedStateMachine<?, ?, ?, ?> machine) {
         this.machine = machine;
@@ -78,6 +81,34 @@ final class StateAccess extends TypedState {
         isInQuery = inQuery;
     }
 
+    ViewQueries views() {
+        return views;
+    }
+
+    /**
+     * The captured tables that this thread must read; null if it reads the current rows.
+     *
+     * @throws IllegalStateException if the thread may be working for a query on a view, which would then mix two states
+     */
+    @Nullable
+    List<RowTree<?, byte[]>> toRead() {
+        List<RowTree<?, byte[]>> captured = views.tables();
+        if (captured == null && views.isAnyRunning() && isBesideCommands() && !views.awaitRunning()) {
+            throw new IllegalStateException(
+                    "the state is used by another thread while a concurrent query runs, and only"
+                            + " the query's own thread sees its view; read the rows in read() and pass them to the other thread,"
+                            + " or, outside a query, use RaftNode.read");
+        }
+        return captured;
+    }
+
+    /** Throws with this message if the thread runs a query on a view. */
+    void requireCurrentState(String refusal) {
+        if (toRead() != null) {
+            throw new IllegalStateException(refusal);
+        }
+    }
+
     /**
      * The scope whose open change a write by this thread belongs to; null if the state machine has no node.
      *
@@ -85,12 +116,19 @@ final class StateAccess extends TypedState {
      */
     @Nullable
     ChangeScope toWrite(String table) {
+        if (views.tables() != null) {
+            throw writtenOutside(table); // even while a command waits for helpers, which would admit this thread
+        }
         ChangeScope scope = joinCurrent();
-        if (scope == null ? isInQuery : !scope.admitsWrite()) {
-            throw new IllegalStateException("table " + table + " is written outside a command, expire, levelChanged or"
-                    + " a restore, so only this replica would change; propose a command instead");
+        if (scope == null ? isInQuery || views.isAnyRunning() : !scope.admitsWrite()) {
+            throw writtenOutside(table);
         }
         return scope;
+    }
+
+    private static IllegalStateException writtenOutside(String table) {
+        return new IllegalStateException("table " + table + " is written outside a command, expire, levelChanged or"
+                + " a restore, so only this replica would change; propose a command instead");
     }
 
     /** The scope that must be able to undo a change of the declared state by this thread, if any. */

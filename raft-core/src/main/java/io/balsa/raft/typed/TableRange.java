@@ -8,8 +8,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A range of a table's keys, with a direction. {@link StateTable#range} gives the whole table, and each bound narrows the range. A range is
@@ -25,10 +27,15 @@ import java.util.stream.StreamSupport;
  * gives the new value or skips the row. Later commands do not affect a scan, so a query may return a stream that another thread consumes.
  * Until then, the heap keeps the old version of each row that changes.
  *
+ * <p>In a {@linkplain TypedStateMachine#readsConcurrently concurrent query}, a range's stream does not split, because only the query's thread
+ * can read its view of the tables.
+ *
  * @param <K> keys, in their natural order
  * @param <V> values
  */
 public final class TableRange<K extends Comparable<? super K>, V> implements Iterable<Map.Entry<K, V>> {
+
+    private static final int CHARACTERISTICS = Spliterator.ORDERED | Spliterator.NONNULL;
 
     private final StateTable<K, V> table;
     private final KeyRange<K> keys;
@@ -111,8 +118,33 @@ public final class TableRange<K extends Comparable<? super K>, V> implements Ite
         return streamOf(table.scanKeys(keys));
     }
 
-    private static <T> Stream<T> streamOf(Iterator<T> scan) {
+    private <T> Stream<T> streamOf(Iterator<T> scan) {
         return StreamSupport.stream(
-                Spliterators.spliteratorUnknownSize(scan, Spliterator.ORDERED | Spliterator.NONNULL), false);
+                table.isInView() ? new Unsplit<>(scan) : Spliterators.spliteratorUnknownSize(scan, CHARACTERISTICS),
+                false);
+    }
+
+    /** Keeps even a parallel stream on the thread that consumes it. */
+    private static final class Unsplit<T> extends Spliterators.AbstractSpliterator<T> {
+        private final Iterator<T> scan;
+
+        Unsplit(Iterator<T> scan) {
+            super(Long.MAX_VALUE, CHARACTERISTICS);
+            this.scan = scan;
+        }
+
+        @Override
+        public boolean tryAdvance(Consumer<? super T> action) {
+            boolean hasNext = scan.hasNext();
+            if (hasNext) {
+                action.accept(scan.next());
+            }
+            return hasNext;
+        }
+
+        @Override
+        public @Nullable Spliterator<T> trySplit() {
+            return null;
+        }
     }
 }
