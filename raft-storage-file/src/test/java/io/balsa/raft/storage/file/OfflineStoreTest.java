@@ -155,17 +155,17 @@ class OfflineStoreTest {
     }
 
     @Test
-    @DisplayName("forces a membership in a new term")
+    @DisplayName("forces a membership 10,000 terms above its current term")
     void forcesAMembership() {
         FaultyDisk disk = survivor();
 
         ForcedMembership forced = OfflineStore.on(disk).forceMembership(SOLE_VOTER);
 
         assertThat(forced)
-                .isEqualTo(new ForcedMembership(IDENTITY, INITIAL_MEMBERSHIP, SOLE_VOTER, new LogPosition(3, 3)));
+                .isEqualTo(new ForcedMembership(IDENTITY, INITIAL_MEMBERSHIP, SOLE_VOTER, new LogPosition(3, 10_002)));
         Contents found = contentsOf(disk);
-        assertThat(found.state().hardState()).isEqualTo(new HardState(3, Optional.empty()));
-        assertThat(found.state().last()).isEqualTo(new LogPosition(3, 3));
+        assertThat(found.state().hardState()).isEqualTo(new HardState(10_002, Optional.empty()));
+        assertThat(found.state().last()).isEqualTo(new LogPosition(3, 10_002));
         assertThat(found.entries().get(2).kind()).isEqualTo(EntryKind.MEMBERSHIP);
         assertThat(Membership.decode(found.entries().get(2).data()))
                 .isEqualTo(Membership.ofVoters(
@@ -195,9 +195,57 @@ class OfflineStoreTest {
         }
     }
 
+    /** A node's store and a group's, as restored from a backup in this term. */
+    private static List<OfflineStore> restored(long term) {
+        LogPosition last = new LogPosition(70, term);
+        List<OfflineStore> stores = List.of(OfflineStore.on(new FaultyDisk()), OfflineStore.on(new FaultyDisk(), 7));
+        for (OfflineStore store : stores) {
+            store.seed(
+                    IDENTITY,
+                    announced(last, 100),
+                    new ByteArrayInputStream(contents(last, 100).array()));
+            store.forceMembership(SOLE_VOTER);
+        }
+        return stores;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "4, 1010004, 1020004",
+        "1998985000, 1999995000, 2000000000",
+        "1998995000, 2000000000, 2000000001",
+        "4294967295, 4294967297, 4294967298"
+    })
+    @DisplayName("skips 10,000 terms each time that a node or group is forced, but none near the limit of a stamp")
+    void raisesTheTermOfASurvivor(long backupTerm, long first, long second) {
+        for (OfflineStore store : restored(backupTerm)) {
+            assertThat(store.forceMembership(SOLE_VOTER).entry().term()).isEqualTo(first);
+            assertThat(store.forceMembership(SOLE_VOTER).entry().term()).isEqualTo(second);
+        }
+    }
+
     @Test
-    @DisplayName("skips no terms on a seeded store that has since got an entry")
-    void skipsNoTermsForAJoiner() {
+    @DisplayName("restores an earlier backup in a term above those of survivors that were forced since")
+    void restoreOutranksForcedSurvivors() {
+        OfflineStore survivor = OfflineStore.on(survivor());
+        survivor.forceMembership(SOLE_VOTER);
+        long forcedTerm = survivor.forceMembership(SOLE_VOTER).entry().term();
+        LogPosition backup = new LogPosition(2, 1);
+        OfflineStore restored = OfflineStore.on(new FaultyDisk());
+        restored.seed(
+                IDENTITY,
+                announced(backup, 100),
+                new ByteArrayInputStream(contents(backup, 100).array()));
+
+        long restoredTerm = restored.forceMembership(SOLE_VOTER).entry().term();
+
+        assertThat(forcedTerm).isEqualTo(20_002);
+        assertThat(restoredTerm).isEqualTo(1_000_001);
+    }
+
+    @Test
+    @DisplayName("counts a seeded store that has since got an entry as a survivor")
+    void joinerIsASurvivor() {
         FaultyDisk disk = new FaultyDisk();
         OfflineStore.on(disk).seed(IDENTITY, EXPORTED, exported());
         try (FileStorage storage = FileStorage.on(disk)) {
@@ -205,12 +253,12 @@ class OfflineStoreTest {
             storage.append(run(71, 4, "next"));
         }
 
-        assertThat(OfflineStore.on(disk).forceMembership(SOLE_VOTER).entry()).isEqualTo(new LogPosition(72, 5));
+        assertThat(OfflineStore.on(disk).forceMembership(SOLE_VOTER).entry()).isEqualTo(new LogPosition(72, 10_004));
     }
 
     @Test
-    @DisplayName("skips no terms on a store that has voted, even if its log is empty")
-    void skipsNoTermsForAVoter() {
+    @DisplayName("counts a store that has voted as a survivor, even if its log is empty")
+    void voterIsASurvivor() {
         FaultyDisk disk = new FaultyDisk();
         OfflineStore.on(disk).seed(IDENTITY, EXPORTED, exported());
         try (FileStorage storage = FileStorage.on(disk)) {
@@ -218,7 +266,7 @@ class OfflineStoreTest {
             storage.writeHardState(voted(5, 2));
         }
 
-        assertThat(OfflineStore.on(disk).forceMembership(SOLE_VOTER).entry()).isEqualTo(new LogPosition(71, 6));
+        assertThat(OfflineStore.on(disk).forceMembership(SOLE_VOTER).entry()).isEqualTo(new LogPosition(71, 10_005));
     }
 
     @Test
@@ -238,7 +286,7 @@ class OfflineStoreTest {
         assertThat(forced.before()).isEqualTo(INITIAL_MEMBERSHIP);
         assertThat(forced.entry())
                 .as("the forced entry, in a term above the log's last term")
-                .isEqualTo(new LogPosition(73, 1_000_010));
+                .isEqualTo(new LogPosition(73, 1_010_009));
     }
 
     @Test
@@ -290,12 +338,12 @@ class OfflineStoreTest {
             for (int sample = 0; sample < 10; sample++) {
                 Contents found = contentsOf(disk.crash(mode, Samples.seededRandom(operation * 31L + sample)));
                 boolean forced = found.state().last().index() == 3;
-                assertThat(found.state().last()).isEqualTo(forced ? new LogPosition(3, 3) : new LogPosition(2, 1));
+                assertThat(found.state().last()).isEqualTo(forced ? new LogPosition(3, 10_002) : new LogPosition(2, 1));
                 assertThat(forced || cut)
                         .as("the entry is durable once the call returns")
                         .isTrue();
                 if (forced) {
-                    assertThat(found.state().hardState()).isEqualTo(new HardState(3, Optional.empty()));
+                    assertThat(found.state().hardState()).isEqualTo(new HardState(10_002, Optional.empty()));
                 }
             }
         }
