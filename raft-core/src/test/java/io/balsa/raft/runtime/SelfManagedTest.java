@@ -18,6 +18,7 @@ import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.core.Readiness;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.identity.History;
 import io.balsa.raft.identity.StoreOrigin;
 import io.balsa.raft.message.AppendEntries;
@@ -123,6 +124,33 @@ final class SelfManagedTest {
     private void wipe(long id) {
         cluster.stop(id);
         cluster.wipe(id);
+    }
+
+    @Test
+    void aJoinerThatGetsNoReplyNamesItsCertificateAndTheMembersLogs() {
+        start();
+        List.of(1L, 2L, 3L).forEach(cluster::stop);
+
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
+            cluster.start(4);
+            cluster.advance(A_WHILE.multipliedBy(4));
+
+            assertThat(problems(4, Kind.NO_MEMBER))
+                    .singleElement()
+                    .asString()
+                    .contains("certificate must name that host", "their logs have the reason");
+            assertThat(log.containing(problems(4, Kind.NO_MEMBER).get(0))).hasSize(1);
+        }
+    }
+
+    @Test
+    void aJoinerThatGetsRepliesLogsNoWarning() {
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
+            start(4);
+            cluster.advance(A_WHILE.multipliedBy(4));
+
+            assertThat(log.containing("asks to join")).isEmpty();
+        }
     }
 
     @Test

@@ -24,19 +24,25 @@ public final class Joiner {
     /** A refusal is reported for this many election timeouts after it was last given. */
     private static final int REFUSAL_TIMEOUTS = 4;
 
+    /** The members' connections take a few election timeouts at a start, which is not worth a warning. */
+    private static final int SILENT_TIMEOUTS = 10;
+
     private final RaftCore core;
     private final String ownAddress;
     private final long refusalNanos;
+    private final long warningNanos;
     private final Map<NodeId, LogPosition> heard = new TreeMap<>(); // only of peers that this process has greeted
     private boolean asking = true;
     private boolean answered; // whether a node with data has replied
     private boolean confirmed;
+    private boolean warned;
     private @Nullable GreetingReply refused;
 
-    public Joiner(RaftCore core, String ownAddress, long timeoutNanos) {
+    public Joiner(RaftCore core, String ownAddress, long timeoutNanos, long nowNanos) {
         this.core = core;
         this.ownAddress = ownAddress;
         refusalNanos = REFUSAL_TIMEOUTS * timeoutNanos;
+        warningNanos = nowNanos + SILENT_TIMEOUTS * timeoutNanos;
     }
 
     public boolean isAsking() {
@@ -103,11 +109,7 @@ public final class Joiner {
             return Optional.of(new Problem(Kind.NO_MEMBER, "this server asks to join, but " + refused.refusal()));
         }
         if (asking && !answered && !isMember()) {
-            return Optional.of(new Problem(
-                    Kind.NO_MEMBER,
-                    "this server asks to join, but none of the members that it knows has answered"
-                            + " that it has data; at least one must be running, self-managed and in the cluster,"
-                            + " and must be able to reach this server at " + ownAddress));
+            return Optional.of(new Problem(Kind.NO_MEMBER, unanswered()));
         }
         if (reportedRemoved || !isMember()) {
             return Optional.of(new Problem(
@@ -124,5 +126,23 @@ public final class Joiner {
                         Kind.ADDRESS,
                         "this server is at " + ownAddress + ", but the membership lists it at " + stored
                                 + "; change its address in the membership, unless another process has this id"));
+    }
+
+    /** The warning to log, once, if no member has replied to a new node for long. */
+    public Optional<String> takeWarning(long nowNanos) {
+        if (warned || !asking || !heard.isEmpty() || isMember() || nowNanos - warningNanos < 0) {
+            return Optional.empty();
+        }
+        warned = true;
+        return Optional.of(unanswered());
+    }
+
+    /** A member replies on a connection of its own, so only the member sees why that connection fails. */
+    private String unanswered() {
+        return "this server asks to join, but none of the members that it knows has answered that it has data;"
+                + " at least one must be running, self-managed and in the cluster, and must be able to reach this server at "
+                + ownAddress
+                + ". With TLS, this server's certificate must name that host, and the members must trust it."
+                + " If they cannot connect, their logs have the reason";
     }
 }

@@ -115,7 +115,7 @@ public final class SelfManagement implements Duty, MessageFilter {
         surveyHealth = new SurveyHealth(core, survey, parts.initialMembership(), listening);
         late = new LateGreetings(timeoutNanos);
         rivals = new RivalMonitor(log, timeoutNanos);
-        joiner = new Joiner(core, self.address(), timeoutNanos);
+        joiner = new Joiner(core, self.address(), timeoutNanos, nextGreetingNanos);
         admission = new Admission(core, log, parts);
         confirmations = new Confirmations(core);
         policy = new PolicyRunner(core, log, parts, admission, admin, divergences, nextGreetingNanos);
@@ -200,6 +200,7 @@ public final class SelfManagement implements Duty, MessageFilter {
 
     private void greet(long nowNanos) {
         nextGreetingNanos = nowNanos + intervalNanos;
+        joiner.takeWarning(nowNanos).ifPresent(warning -> parts.log().warn("{}", warning));
         Set<NodeId> others = new TreeSet<>(parts.initialMembership().members().keySet());
         if (awaitsAnswers()) {
             others.addAll(

@@ -15,7 +15,7 @@ final class JoinerTest {
     @CsvSource({"1, 2, 2, false", "1, 3, 2, true", "1, 1, 1, true", "1, 0, 0, true", "3, 2, 2, true"})
     void onlyACommitBeyondTheLeadersReplyReplacesAConfirmation(long from, long index, long term, boolean asks) {
         TestServer follower = Setup.cluster(3).log(1).server(2);
-        Joiner joiner = new Joiner(follower.core(), "local:2", Setup.ELECTION_TIMEOUT);
+        Joiner joiner = new Joiner(follower.core(), "local:2", Setup.ELECTION_TIMEOUT, 0);
         joiner.onAnswer(
                 NodeId.of(from),
                 new GreetingReply(1, 0, /* hasData= */ true, 1, "", /* confirms= */ false, Setup.at(index, term)));
