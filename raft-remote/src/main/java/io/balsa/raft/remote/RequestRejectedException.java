@@ -17,7 +17,10 @@ public final class RequestRejectedException extends RuntimeException {
         UNKNOWN_GROUP,
         /** No known endpoint has the group, and at least one has deleted its replica. */
         DELETED_GROUP,
-        /** The server belongs to another cluster, or does not speak this protocol. */
+        /**
+         * The server belongs to another cluster, or does not speak this protocol. A client that has reached its cluster before retries
+         * instead, until its timeout.
+         */
         WRONG_SERVER,
         /** The query threw an exception, or the service has no query handler. */
         QUERY_FAILED,

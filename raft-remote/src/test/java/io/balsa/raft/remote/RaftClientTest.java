@@ -218,6 +218,35 @@ class RaftClientTest {
     }
 
     @Test
+    void waitsAndCommandsOutlastAProxyThatHasLostItsRoute() throws Exception {
+        endpoint.close();
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        resources.onClose(() -> server.stop(0));
+        endpoint = resources.own(RaftEndpoint.builder(node)
+                .advertise("http://127.0.0.1:" + server.getAddress().getPort() + "/balsa/")
+                .mount());
+        AtomicInteger refusals = new AtomicInteger();
+        server.createContext("/balsa", exchange -> {
+            if (refusals.getAndDecrement() > 0) {
+                exchange.getRequestBody().readAllBytes();
+                exchange.sendResponseHeaders(404, -1);
+            } else {
+                endpoint.handler().handle(exchange);
+            }
+        });
+        server.start();
+        var account = resources.own(client().build()).typed(Account.PROTOCOL);
+        account.propose(1L).get();
+
+        refusals.set(6);
+        var waiting = account.await("total", total -> total > 0);
+        assertThat(waiting.get()).isOne();
+        refusals.set(6);
+
+        assertThat(account.propose(1L).get()).isEqualTo(2);
+    }
+
+    @Test
     void groupsShareAClientAndAreAuthorizedSeparately() throws Exception {
         endpoint.close();
         Groups groups = new Several(

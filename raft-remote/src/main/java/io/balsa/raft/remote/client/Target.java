@@ -67,6 +67,11 @@ final class Target {
         }
     }
 
+    /** Takes over what another target of the same group has learnt. This one must know no host. */
+    void adoptHostsOf(Target other) {
+        hosts.addAll(other.hosts);
+    }
+
     void onMissingAt(Link endpoint, Directory directory) {
         hosts.removeIf(host -> host.equals(endpoint) || !directory.knows(host));
     }

@@ -2,6 +2,7 @@ package io.balsa.raft.remote.client;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftSession;
@@ -16,6 +17,7 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +72,9 @@ final class GroupSessionTest implements Environment {
         "UNKNOWN FAILED, ProposalRefusedException, 1, 1",
         "FORBIDDEN, RequestRejectedException, 1, 1",
         "UNKNOWN FORBIDDEN, OutcomeUnknownException, 1, 1",
+        "FOREIGN FOREIGN, Applied, 1, 1",
+        "UNKNOWN FOREIGN, Applied, 1, 1",
+        "UNKNOWN FOREIGN SESSION_EXPIRED, SessionExpiredException, 1, 1",
         "GARBAGE, OutcomeUnknownException, 1, 1",
         "CLOSED, OutcomeUnknownException, 1, 1"
     })
@@ -86,6 +91,18 @@ final class GroupSessionTest implements Environment {
                 .hasSize(numbers);
         assertThat(outcomeOf(propose())).isEqualTo("Applied");
         assertThat(lastCommand().acknowledgedUpTo()).isEqualTo(lastCommand().sequence() - 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FOREIGN, ProposalRefusedException", "UNKNOWN, OutcomeUnknownException"})
+    void foreignAnswersUntilTheTimeoutLeaveTheOutcomeOfTheFirstAttempt(String first, String outcome) {
+        script.add(first);
+        script.addAll(Collections.nCopies(1000, "FOREIGN"));
+
+        CompletableFuture<Applied> command = propose();
+
+        assertThat(outcomeOf(command)).isEqualTo(outcome);
+        assertThatThrownBy(command::join).hasMessageContaining("HTTP status 404");
     }
 
     @Test
@@ -177,8 +194,18 @@ final class GroupSessionTest implements Environment {
     @Override
     public Runnable send(
             URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
+        List<Item> items = Batch.decode(batch).items();
+        if ("FOREIGN".equals(script.peek())
+                && !items.isEmpty()
+                && SessionRequest.decode(ByteBuffer.wrap(items.get(0).payload()))
+                        instanceof SessionRequest.Command command) {
+            script.remove();
+            commands.add(command);
+            time.in(1, () -> onEnd.accept(new Ending(Ending.Kind.WRONG_SERVER, "HTTP status 404")));
+            return () -> {};
+        }
         List<Reply> replies = new ArrayList<>();
-        for (Item item : Batch.decode(batch).items()) {
+        for (Item item : items) {
             replies.add(replyTo(replies.size(), SessionRequest.decode(ByteBuffer.wrap(item.payload()))));
         }
         time.in(1, () -> {

@@ -33,6 +33,8 @@ final class ScriptedEndpoints implements Environment {
         SLOW,
         /** Like an earlier release, ends the response after the batch's wait. */
         SLOW_AND_OLD,
+        /** A proxy without its server, or an endpoint of another cluster. */
+        FOREIGN,
         REDIRECTS_TO_FIRST
     }
 
@@ -121,6 +123,8 @@ final class ScriptedEndpoints implements Environment {
         }
         if (behaviours[number] == Behaviour.SILENT) {
             schedule(timeoutNanos, () -> exchange.end(Ending.Kind.BROKEN));
+        } else if (behaviours[number] == Behaviour.FOREIGN) {
+            in(1, () -> exchange.end(Ending.Kind.WRONG_SERVER));
         } else if (batch.items().isEmpty()) {
             in(1, () -> exchange.end(Ending.Kind.COMPLETE));
         } else {
