@@ -7,6 +7,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.async.NotStarted;
 import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -438,10 +439,11 @@ final class NodeLifecycle {
         return node == null ? Optional.empty() : node.replica.commits.contradiction();
     }
 
+    /** Why the node has refused a request. If it runs now, its start has ended since the refusal. */
     NodeStoppedException notRunning() {
         Failure first = failure.get();
         return first == null
-                ? new NodeStoppedException(state == State.NEW ? "the node was not started" : "the node is closed")
+                ? new NodeStoppedException(hasStopped() ? "the node is closed" : NotStarted.MESSAGE)
                 : new NodeStoppedException("the node has stopped after a failure" + failureLocation(), first.cause);
     }
 

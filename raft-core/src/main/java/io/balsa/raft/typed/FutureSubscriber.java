@@ -1,12 +1,13 @@
 package io.balsa.raft.typed;
 
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
-/** A subscriber that passes each answer to a function until that returns a result. It takes no answer once its future is done. */
-record FutureSubscriber<A, T>(CompletableFuture<T> future, Function<A, Optional<T>> resultOf)
+/** A subscriber that passes on answers, null included, and a failure, but nothing once its future is done. */
+record FutureSubscriber<A, T>(
+        CompletableFuture<T> future, BiConsumer<A, CompletableFuture<T>> onAnswer, Consumer<Throwable> onFailure)
         implements Flow.Subscriber<A> {
 
     @Override
@@ -17,13 +18,19 @@ record FutureSubscriber<A, T>(CompletableFuture<T> future, Function<A, Optional<
     @Override
     public void onNext(A answer) {
         if (!future.isDone()) {
-            resultOf.apply(answer).ifPresent(future::complete);
+            onAnswer.accept(answer, future);
         }
     }
 
     @Override
     public void onError(Throwable failure) {
-        future.completeExceptionally(failure);
+        try {
+            if (!future.isDone()) {
+                onFailure.accept(failure);
+            }
+        } finally {
+            future.completeExceptionally(failure);
+        }
     }
 
     @Override

@@ -289,10 +289,13 @@ class WatchPublisherTest {
                 new WatchSubscription.Source<>(
                         channel, Codec.utf8()::decode, Runnable::run, WatchPublisherTest.this::after),
                 new byte[0],
-                answer -> {
+                (answer, future) -> {
                     seen.add(answer);
-                    return Optional.of(answer).filter("last"::equals);
-                });
+                    if (answer.equals("last")) {
+                        future.complete(answer);
+                    }
+                },
+                errors::add);
 
         @Test
         @DisplayName("leaves neither a call nor a timer behind its result")

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.fixtures.RecordingSubscriber;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.testkit.junit.RaftCluster;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +35,13 @@ class WaitingForStateTest {
 
     private static final Protocol<Long, Long, String, Long> PROTOCOL =
             new Protocol<>(Codec.int64(), Codec.int64(), Codec.utf8(), Codec.int64());
+
+    /** Decodes the answer 0 as null, as a JSON codec does with a missing value. */
+    private static final Protocol<Long, Long, String, Long> ZERO_IS_NULL =
+            new Protocol<>(Codec.int64(), Codec.int64(), Codec.utf8(), Codec.of(Codec.int64()::encode, bytes -> {
+                Long value = Codec.int64().decode(bytes);
+                return value == 0 ? null : value;
+            }));
 
     enum Channel {
         NODE,
@@ -87,6 +96,39 @@ class WaitingForStateTest {
         set(1);
 
         assertThat(register.await("value", value -> value == 1).get()).isOne();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void awaitAndFollowPassOnANullAnswer(Channel channel) throws Exception {
+        var register = client(channel, ZERO_IS_NULL);
+        assertThat(register.await("value", Objects::isNull).get()).isNull();
+        var present = register.await("value", Objects::nonNull);
+        var following = register.follow("value", seen::add);
+        await().until(() -> !seen.isEmpty());
+
+        set(1);
+
+        assertThat(present.get()).isOne();
+        await().untilAsserted(() -> assertThat(seen).containsExactly(null, 1L));
+        following.cancel(false);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void publisherFailsOnANullAnswer(Channel channel) {
+        RecordingSubscriber<Long> subscriber = new RecordingSubscriber<>();
+        client(channel, ZERO_IS_NULL)
+                .watch("value", Runnable::run, delay -> new CompletableFuture<>())
+                .subscribe(subscriber);
+
+        subscriber.subscription().request(1);
+
+        await().until(() -> !subscriber.errors.isEmpty());
+        assertThat(subscriber.errors.get(0))
+                .isInstanceOf(IllegalStateException.class)
+                .cause()
+                .hasMessageContaining("use follow");
     }
 
     @ParameterizedTest
@@ -166,15 +208,19 @@ class WaitingForStateTest {
     }
 
     private TypedClient<Long, Long, String, Long> client(Channel channel) {
+        return client(channel, PROTOCOL);
+    }
+
+    private TypedClient<Long, Long, String, Long> client(Channel channel, Protocol<Long, Long, String, Long> protocol) {
         return switch (channel) {
-            case NODE -> PROTOCOL.client(cluster.node(1));
-            case CLUSTER -> PROTOCOL.client(cluster);
+            case NODE -> protocol.client(cluster.node(1));
+            case CLUSTER -> protocol.client(cluster);
             case REMOTE -> {
                 RaftEndpoint endpoint = RaftEndpoint.builder(cluster.node(1)).start();
                 closers.push(endpoint::close);
                 RaftClient client = RaftClient.of("test", endpoint.uri().toString());
                 closers.push(client::close);
-                yield client.typed(PROTOCOL);
+                yield client.typed(protocol);
             }
         };
     }

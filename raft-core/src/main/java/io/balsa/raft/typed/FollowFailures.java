@@ -1,0 +1,38 @@
+package io.balsa.raft.typed;
+
+import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.RaftHealth;
+import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
+
+/** Logs why a {@link TypedClient#follow} has ended, unless its node or client was closed. Few callers look at a future that never succeeds. */
+record FollowFailures(ServiceChannel channel, Class<?> consumer) implements Consumer<Throwable> {
+
+    @Override
+    public void accept(Throwable failure) {
+        if (!(failure instanceof NodeStoppedException) || failure.getCause() != null) {
+            warn(failure);
+        } else if (channel instanceof NodeChannel local) {
+            // A pending request fails alike whether its node is closed or fails, so only the node has the reason.
+            if (local.node().health().has(RaftHealth.Kind.CONTRADICTED)) {
+                warn(failure);
+            } else {
+                var unused = local.node().terminated().whenComplete((closed, cause) -> {
+                    if (cause != null) {
+                        warn(cause);
+                    }
+                });
+            }
+        }
+    }
+
+    /** Names the consumer's class, because the query may be confidential. */
+    private void warn(Throwable reason) {
+        LoggerFactory.getLogger(TypedClient.class)
+                .warn(
+                        "A follow has ended, so {} gets no more answers: {}",
+                        consumer.getName(),
+                        reason.toString(),
+                        reason);
+    }
+}
