@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The options of one open database: the application's tuning, without anything that could change a result (ADR 92). An option
- * that only affects speed or the place of files is reset; one that changes or drops data is refused. Not thread-safe.
+ * that only affects speed or the place of files is reset; one that changes or drops data is refused. Once configured, any
+ * thread may use {@link #reads} and {@link #seek}.
  */
 final class Tuning implements AutoCloseable {
 
@@ -69,6 +70,12 @@ final class Tuning implements AutoCloseable {
         warnOfFormats(directory);
         List<String> reset = resetOptions();
         reset.addAll(resetPlaces(directory));
+        if (database.unorderedWrite()
+                && commands instanceof RocksService<?, ?, ?, ?> service
+                && service.readsConcurrently()) {
+            reset.add("setUnorderedWrite"); // a snapshot could show a part of a command
+            database.setUnorderedWrite(false);
+        }
         if (!reset.isEmpty()) {
             LOG.warn("RocksDB database {} runs without {}; remove them from RocksCommands.configure", directory, reset);
         }

@@ -17,7 +17,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConfig;
 
 /**
@@ -26,17 +28,31 @@ import org.sqlite.SQLiteConfig;
  */
 final class ReadConnection implements AutoCloseable {
 
+    static final String INTERRUPTED = "it was closed, restored or migrated during the query";
+
     private static final Set<String> READS = Set.of("SELECT", "WITH", "VALUES");
+    private static final int INSTRUCTIONS_PER_POLL = 10_000;
 
     private final Path file;
     private final SqliteCommands commands;
+    private final @Nullable BooleanSupplier isInterrupted; // null if commands wait for the queries
     private @Nullable GuardedConnection db;
     private boolean running;
     private boolean reusable;
 
     ReadConnection(Path file, SqliteCommands commands) {
+        this(file, commands, null);
+    }
+
+    private ReadConnection(Path file, SqliteCommands commands, @Nullable BooleanSupplier isInterrupted) {
         this.file = file;
         this.commands = commands;
+        this.isInterrupted = isInterrupted;
+    }
+
+    /** A connection whose queries cannot end their transaction, and whose SQL fails once the condition holds. */
+    static ReadConnection besideCommands(Path file, SqliteCommands commands, BooleanSupplier isInterrupted) {
+        return new ReadConnection(file, commands, isInterrupted);
     }
 
     <T> T read(SqliteStateMachine.Query<T> query) throws SQLException {
@@ -64,6 +80,9 @@ final class ReadConnection implements AutoCloseable {
         GuardedConnection opened = new GuardedConnection(file.toUri().toString(), config);
         try {
             Sqlite.execute(opened, "PRAGMA synchronous = NORMAL");
+            if (isInterrupted != null) {
+                ProgressHandler.setHandler(opened, INSTRUCTIONS_PER_POLL, new Interruption(isInterrupted));
+            }
             new TimeFunction().defineIfTimed(opened, commands);
             opened.run(new WithoutFileSettings(opened), connection -> {
                 commands.configure(connection);
@@ -79,6 +98,9 @@ final class ReadConnection implements AutoCloseable {
     }
 
     private String admit(String sql, Extent extent) throws SQLException {
+        if (isInterrupted != null && isInterrupted.getAsBoolean()) {
+            throw new SQLException(INTERRUPTED);
+        }
         if (extent == Extent.FIRST_STATEMENT && sql.regionMatches(true, 0, "SELECT ", 0, "SELECT ".length())) {
             return sql;
         }
@@ -88,9 +110,19 @@ final class ReadConnection implements AutoCloseable {
                         "refused: PRAGMA " + statement.pragma()
                                 + " in a query would also change the connection of commands; set it in SqliteCommands.configure");
             }
+            if (isInterrupted != null && endsTransaction(statement)) {
+                throw new SQLException("refused: after " + statement.token(0)
+                        + ", a concurrent query would see later commands;" + " leave its transaction open");
+            }
             reusable &= READS.contains(statement.token(0)) || Pragmas.isInspection(statement);
         }
         return sql;
+    }
+
+    private static boolean endsTransaction(SqlStatement statement) {
+        return statement.has(0, "COMMIT")
+                || statement.has(0, "END")
+                || (statement.has(0, "ROLLBACK") && !statement.tokens().contains("TO"));
     }
 
     private void endTransaction(GuardedConnection connection) throws SQLException {
@@ -111,6 +143,21 @@ final class ReadConnection implements AutoCloseable {
         db = null;
         if (closing != null) {
             closing.close();
+        }
+    }
+
+    /** Unlike {@code sqlite3_interrupt}, it is safe while the connection closes, and also stops a statement that begins later. */
+    private static final class Interruption extends ProgressHandler {
+
+        private final BooleanSupplier isInterrupted;
+
+        Interruption(BooleanSupplier isInterrupted) {
+            this.isInterrupted = isInterrupted;
+        }
+
+        @Override
+        protected int progress() {
+            return isInterrupted.getAsBoolean() ? 1 : 0;
         }
     }
 

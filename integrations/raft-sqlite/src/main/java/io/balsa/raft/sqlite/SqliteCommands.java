@@ -8,7 +8,8 @@ import java.util.Map;
 /**
  * The application's logic for a {@link SqliteStateMachine}. An exception stops the node, except as {@link #apply} and
  * {@link SqliteMigration#run} describe. Methods are called one at a time, except that the leader also tries each migration on a copy of the
- * database, on another thread, while commands go on; see {@link SqliteMigration#run}.
+ * database, on another thread, while commands go on; see {@link SqliteMigration#run}. A service that
+ * {@linkplain SqliteService#readsConcurrently reads concurrently} also gets calls of {@link #configure} on other threads.
  *
  * <p>The SQL must be deterministic. {@code random()} and {@code randomblob()} are: all replicas draw the same values, which are
  * not secret. The database of a new cluster is <i>strict</i>: SQL that makes replicas differ or loses data, such as
