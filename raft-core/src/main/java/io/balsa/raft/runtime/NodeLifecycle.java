@@ -417,7 +417,7 @@ final class NodeLifecycle {
 
     private static <T> CompletableFuture<T> ownedBy(RunningNode node, CompletableFuture<T> future) {
         if (future instanceof OwnedFuture<T> owned) {
-            owned.setOwner(node.replica.apply);
+            owned.setOwner(node);
         }
         return future;
     }

@@ -78,7 +78,7 @@ public interface Probe {
     /** A corrupt database was cleared, and the log is applied again from its start. Called by the apply agent. */
     default void onCleared() {}
 
-    /** A lease read was served at this index or later, and the lease still held. Called by the apply agent. */
+    /** A lease read was served at this index or later, and the lease still held. Called by the thread that ran the query. */
     default void onLeaseRead(long index) {}
 
     /** The term, the leader or the committed membership has changed. */

@@ -323,9 +323,10 @@ public final class Database {
         }
 
         @Override
-        public int prepare(EntryLoads loads) {
+        public int prepare(EntryLoads loads, Runnable beforeClear) {
             if (rebuild.isDue(committed.commitIndex())) {
                 if (!rebuild.start()) {
+                    beforeClear.run();
                     clearWhileRunning();
                 }
                 return 1;

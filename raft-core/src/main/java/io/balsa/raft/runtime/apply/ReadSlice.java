@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.apply;
 
 import io.balsa.raft.runtime.agent.Clock;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Divides the apply thread's time between a backlog of reads and committed entries (ADR 109). Reads run for one slice. If they use it
@@ -12,13 +13,19 @@ final class ReadSlice {
     /** The longest that reads delay a command, apart from one query. Thousands of cheap reads fit into it. */
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /** After a read that was this quick, the next read shares one clock reading between its lease and the slice. */
+    private static final long QUICK_NANOS = TimeUnit.MICROSECONDS.toNanos(10);
+
     private final Clock clock;
+    private final @Nullable SlowQueries slow;
     private long startNanos;
     private long spentNanos;
     private long owedIndex;
+    private boolean isMeasured; // the current read needs no further clock reading
 
-    ReadSlice(Clock clock) {
+    ReadSlice(Clock clock, @Nullable SlowQueries slow) {
         this.clock = clock;
+        this.slow = slow;
     }
 
     void begin() {
@@ -27,8 +34,27 @@ final class ReadSlice {
         owedIndex = 0;
     }
 
+    /** Reads the clock between a query and its callbacks. Among quick reads, the callbacks then count towards the next read. */
+    long afterQuery() {
+        long beforeNanos = spentNanos;
+        measure();
+        isMeasured = beforeNanos > 0 && spentNanos - beforeNanos < QUICK_NANOS;
+        return startNanos + spentNanos;
+    }
+
     void afterRead() {
-        spentNanos = clock.nanoTime() - startNanos;
+        if (!isMeasured) {
+            measure();
+        }
+        isMeasured = false;
+    }
+
+    private void measure() {
+        long nowNanos = clock.nanoTime();
+        if (slow != null) {
+            slow.record(nowNanos - startNanos - spentNanos, nowNanos);
+        }
+        spentNanos = nowNanos - startNanos;
     }
 
     /** False until a read has run, so every slice makes progress. */

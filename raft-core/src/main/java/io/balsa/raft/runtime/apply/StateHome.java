@@ -25,8 +25,12 @@ public interface StateHome {
         return false;
     }
 
-    /** Does the work other than applying entries, and returns its amount. */
-    default int prepare(EntryLoads loads) {
+    /**
+     * Does the work other than applying entries, and returns its amount.
+     *
+     * @param beforeClear runs before data that has been in use is cleared
+     */
+    default int prepare(EntryLoads loads, Runnable beforeClear) {
         return 0;
     }
 

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -36,6 +37,7 @@ public final class Watchdog {
     private final List<Watched> reported;
     private final BooleanSupplier restoring;
     private final BooleanSupplier rebuilding;
+    private final LongSupplier queriesBlockedNanos;
     private volatile long cycleDueNanos;
     private volatile boolean restoreIsSlow;
     private boolean wasRestoring;
@@ -49,7 +51,9 @@ public final class Watchdog {
             AbstractAgent snapshots,
             BooleanSupplier restoring,
             BooleanSupplier rebuilding,
-            Supplier<Optional<String>> applyLocation) {
+            Supplier<Optional<String>> applyLocation,
+            LongSupplier queriesBlockedNanos) {
+        this.queriesBlockedNanos = queriesBlockedNanos;
         this.rebuilding = rebuilding;
         this.restoring = restoring;
         this.parts = parts;
@@ -156,6 +160,11 @@ public final class Watchdog {
         reported.stream()
                 .filter(watched -> watched.isStalled(nowNanos))
                 .forEach(watched -> stalls.add(watched.sentence(nowNanos)));
+        long blockedNanos = queriesBlockedNanos.getAsLong();
+        if (blockedNanos >= apply.limitNanos) {
+            stalls.add("queries have waited for a thread for " + TimeUnit.NANOSECONDS.toMillis(blockedNanos)
+                    + " ms: other queries or their callbacks are blocked or slow; take a thread dump");
+        }
         return stalls;
     }
 

@@ -1,5 +1,8 @@
 package io.balsa.raft.runtime.request;
 
+import io.balsa.raft.runtime.agent.AtomicFields;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -59,7 +62,10 @@ public final class ReadSlots {
         private static final int CANCELLED = 1;
         private static final int RELEASED = 2;
 
-        private final AtomicInteger state = new AtomicInteger(WAITING);
+        private static final VarHandle STATE = AtomicFields.of(MethodHandles.lookup(), "state", int.class);
+        private static final VarHandle STARTED = AtomicFields.of(MethodHandles.lookup(), "started", boolean.class);
+
+        private volatile int state; // begins as WAITING
         private volatile boolean started;
 
         protected Slot(Completion completion) {
@@ -67,7 +73,7 @@ public final class ReadSlots {
         }
 
         void onStart() {
-            started = true;
+            STARTED.setRelease(this, true); // only a hint, so it needs no fence
         }
 
         /** Whether the query has begun to run, after which cancelling saves no work. */
@@ -77,7 +83,7 @@ public final class ReadSlots {
 
         /** The node no longer holds the read. Idempotent. */
         public void release() {
-            int before = state.getAndSet(RELEASED);
+            int before = (int) STATE.getAndSet(this, RELEASED);
             if (before != RELEASED) {
                 (before == WAITING ? waiting : cancelled).decrementAndGet();
             }
@@ -101,7 +107,7 @@ public final class ReadSlots {
 
         @Override
         public boolean complete(T value) {
-            return state.get() == RELEASED ? super.complete(value) : finish(() -> super.complete(value));
+            return state == RELEASED ? super.complete(value) : finish(() -> super.complete(value));
         }
 
         @Override
@@ -110,7 +116,7 @@ public final class ReadSlots {
         }
 
         private boolean finish(BooleanSupplier completion) {
-            if (!state.compareAndSet(WAITING, CANCELLED)) {
+            if (!STATE.compareAndSet(this, WAITING, CANCELLED)) {
                 return completion.getAsBoolean();
             }
             cancelled.incrementAndGet();

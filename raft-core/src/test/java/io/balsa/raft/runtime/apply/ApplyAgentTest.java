@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.LoadedRuns;
+import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.TimeBudget;
 import io.balsa.raft.runtime.feature.watch.ParkedReads;
@@ -274,8 +276,10 @@ class ApplyAgentTest {
     /** A read takes as long as ten commands, and fills a slice. */
     private ApplyAgent agentWithSlowReads(CommittedEntries committed) {
         ApplyAgent agent = agent(committed);
-        agent.sliceReads(() ->
-                Duration.ofMillis(10L * answeredReads + recorder.applied.size()).toNanos());
+        agent.sliceReads(
+                () -> Duration.ofMillis(10L * answeredReads + recorder.applied.size())
+                        .toNanos(),
+                new SlowQueries(new NodeLog(NodeId.of(1), "test")));
         return agent;
     }
 
