@@ -37,6 +37,7 @@ nav:
       - guides/migrating.md
       - guides/tables.md
       - guides/json-codec.md
+      - guides/protobuf.md
       - guides/log-time.md
       - guides/watches.md
       - guides/work-queue.md

@@ -15,7 +15,9 @@
   <properties>
     <executable.name>benchmarks</executable.name>
     <executable.main>io.balsa.raft.benchmarks.Benchmarks</executable.main>
-    <bundled.libraries>hdrhistogram/ jackson/ jmh/ picocli/ slf4j/</bundled.libraries>
+    <bundled.libraries>hdrhistogram/ jackson/ jmh/ picocli/ protobuf-java/ slf4j/</bundled.libraries>
+    <!-- Of protoc and the runtime, which must not be older. docs/guides/protobuf.md shows this module's settings. -->
+    <protobuf.version>4.33.0</protobuf.version>
     <!-- Programs, not libraries: nobody depends on them. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -73,6 +75,11 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <version>${protobuf.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
     </dependency>
@@ -81,10 +88,32 @@
       <artifactId>fixtures</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <!-- Takes protoc from Maven Central, and compiles src/main/proto (ADR 203). -->
+      <plugin>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+        <version>3.10.2</version>
+        <configuration>
+          <protocVersion>${protobuf.version}</protocVersion>
+          <ignoreProjectDependencies>true</ignoreProjectDependencies>
+        </configuration>
+        <executions>
+          <execution>
+            <goals>
+              <goal>generate</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>

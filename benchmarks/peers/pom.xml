@@ -30,10 +30,14 @@
       <artifactId>benchmarks</artifactId>
       <version>${project.version}</version>
       <exclusions>
-        <!-- SOFAJRaft runs on the RocksDB version that it was released with. -->
+        <!-- SOFAJRaft runs on the versions of RocksDB and Protobuf that it was released with. -->
         <exclusion>
           <groupId>org.rocksdb</groupId>
           <artifactId>rocksdbjni</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protobuf-java</artifactId>
         </exclusion>
       </exclusions>
     </dependency>

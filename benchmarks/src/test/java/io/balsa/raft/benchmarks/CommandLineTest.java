@@ -51,7 +51,7 @@ final class CommandLineTest {
                 "overload --subjects balsa-limited,balsa-remote --parts slow-leader --rate 200",
                 "cluster --load poisson:500,leader-reads:500,follower-reads:500",
                 "overload --subjects sqlite,rocksdb,session --parts twice-capacity,bulk-load",
-                "service --subjects state,table --rows 1000,1_000_000 --load bytes,typed-all --parts rates,restore",
+                "service --subjects state,table,protobuf --rows 1000,1_000_000 --load bytes,typed-all --parts rates,restore",
                 "snapshot --state-mib 160 --rate 50",
                 "failover --signal kill,stop",
                 "stalled --concurrency 64",

@@ -39,6 +39,9 @@ public final class ReadsCommand implements Callable<Integer> {
     private RoundOptions rounds = new RoundOptions();
 
     @Mixin
+    private BuildOptions builds = new BuildOptions();
+
+    @Mixin
     private ProcessOptions processes = new ProcessOptions();
 
     @Spec
@@ -58,7 +61,7 @@ public final class ReadsCommand implements Callable<Integer> {
                 orders.add(new LoadOrder(setting, Operation.READ, "reads " + reads + " " + policy, nodeOptions));
             }
         }
-        return new ClusterBenchmark(Contender.of(subjects), rounds, processes).run(orders);
+        return new ClusterBenchmark(builds.contenders(subjects), rounds, processes).run(orders);
     }
 
     private void check(Subject subject) {

@@ -1,6 +1,7 @@
 package io.balsa.raft.benchmarks.cluster;
 
 import io.balsa.raft.benchmarks.node.NodeOption;
+import io.balsa.raft.benchmarks.node.Peers;
 import io.balsa.raft.benchmarks.node.Subject;
 import io.balsa.raft.benchmarks.report.Report;
 import io.balsa.raft.benchmarks.report.Rounds;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Spec;
 /** {@code service}: a typed service as the tutorial teaches it. Each subject's processes warm up once, and serve all sizes and parts. */
 @Command(
         name = "service",
-        description = "A typed JSON service beside raw bytes: rates, snapshots under load, and a restore.")
+        description = "A typed service beside raw bytes: rates, snapshots under load, and a restore.")
 public final class ServiceCommand implements Callable<Integer> {
 
     private static final String CODEC_CLASS = "jackson/JacksonCodec.class";
@@ -37,14 +38,18 @@ public final class ServiceCommand implements Callable<Integer> {
     private static final int COLD_TRIES = 5;
 
     enum Store {
-        STATE,
-        TABLE;
+        STATE(NodeOption.ORDERS_IN_STATE),
+        TABLE(NodeOption.ORDERS_IN_TABLE),
+        PROTOBUF(NodeOption.ORDERS_IN_PROTOBUF);
+
+        private final NodeOption orders;
+
+        Store(NodeOption orders) {
+            this.orders = orders;
+        }
 
         Set<NodeOption> options() {
-            return Set.of(
-                    this == STATE ? NodeOption.ORDERS_IN_STATE : NodeOption.ORDERS_IN_TABLE,
-                    NodeOption.FORWARDING,
-                    NodeOption.QUEUE_LIMIT);
+            return Set.of(orders, NodeOption.FORWARDING, NodeOption.QUEUE_LIMIT);
         }
 
         @Override
@@ -64,7 +69,10 @@ public final class ServiceCommand implements Callable<Integer> {
         }
     }
 
-    @Option(names = "--subjects", split = ",", description = "Where the rows are kept: ${COMPLETION-CANDIDATES}.")
+    @Option(
+            names = "--subjects",
+            split = ",",
+            description = "JSON in a state, JSON in a table, or Protobuf in a table: ${COMPLETION-CANDIDATES}.")
     private List<Store> stores = List.of(Store.TABLE);
 
     @Option(names = "--parts", split = ",", description = "What to measure: ${COMPLETION-CANDIDATES}.")
@@ -139,6 +147,10 @@ public final class ServiceCommand implements Callable<Integer> {
 
     /** A class that another build lacks would come from this one, which would then be compared with itself. */
     private Map<Contender, Store> contenders() throws IOException {
+        if (stores.contains(Store.PROTOBUF) && Peers.find().isPresent()) {
+            throw new ParameterException(
+                    spec.commandLine(), "protobuf needs benchmarks.jar; peers.jar has SOFAJRaft's older Protobuf");
+        }
         Map<Contender, Store> contenders = new LinkedHashMap<>();
         for (Store store : stores) {
             for (Contender build : builds.contenders(List.of(Subject.BALSA))) {
@@ -148,7 +160,7 @@ public final class ServiceCommand implements Callable<Integer> {
                             spec.commandLine(),
                             contender.label() + " has no JacksonCodec; add its raft-jackson jar to --build");
                 }
-                if (store == Store.TABLE && ClassPaths.lacks(contender, TABLE_CLASS)) {
+                if (store != Store.STATE && ClassPaths.lacks(contender, TABLE_CLASS)) {
                     System.err.println(contender.label() + " is left out, because that build has no tables");
                 } else {
                     contenders.put(contender, store);

@@ -12,6 +12,8 @@ public enum NodeOption {
     ORDERS_IN_STATE,
     /** Nodes run the order service, with its rows in a table. */
     ORDERS_IN_TABLE,
+    /** Nodes run the order service with a table, in Protobuf instead of JSON. */
+    ORDERS_IN_PROTOBUF,
     /** Each command stores a large row in SQLite. */
     SQLITE_ROWS,
     /** Each command stores a large row in RocksDB. */

@@ -125,6 +125,9 @@ public final class NodeProcess {
         if (options.contains(NodeOption.ORDERS_IN_TABLE)) {
             return new OrderServer(setup, OrderMachine.withTable());
         }
+        if (options.contains(NodeOption.ORDERS_IN_PROTOBUF)) {
+            return new OrderServer(setup, OrderMachine.withProtobuf());
+        }
         Path database = dir.resolveSibling(dir.getFileName() + ".db");
         if (options.contains(NodeOption.SQLITE_ROWS)) {
             return new RaftServer(setup, defaults -> defaults.stateMachine(LargeRows.inSqlite(database)));

@@ -13,12 +13,12 @@ final class OrderServer implements Server {
 
     private final OrderMachine machine;
     private final RaftServer server;
-    private final OrderLoads loads;
+    private final OrderLoads<?, ?> loads;
 
     OrderServer(ServerSetup setup, OrderMachine machine) {
         this.machine = machine;
         server = new RaftServer(setup, defaults -> defaults.stateMachine(machine));
-        loads = new OrderLoads(server.node(), setup.id());
+        loads = machine.loads(server.node(), setup.id());
     }
 
     @Override

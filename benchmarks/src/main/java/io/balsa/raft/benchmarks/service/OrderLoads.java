@@ -17,11 +17,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The loads that one node puts on the order service. For one thread, and one load at a time. */
-public final class OrderLoads {
+public final class OrderLoads<C, Q> {
 
     private static final int ROWS_PER_FILL = 1000;
     private static final int REQUESTS_PER_READ = 10;
-    private static final int RAW_BYTES = Orders.PROTOCOL.commands().encode(new Orders.Put(Orders.Order.of(500))).length;
 
     /** What a load sends. */
     public enum Request {
@@ -33,20 +32,24 @@ public final class OrderLoads {
     }
 
     private final RaftNode node;
-    private final TypedClient<Orders.Change, Boolean, Long, Orders.Order> client;
+    private final OrderFormat<C, Q> format;
+    private final TypedClient<C, ?, Q, ?> client;
+    private final int rawBytes;
     private final SplittableRandom random;
     private final AtomicLong failures = new AtomicLong();
     private @Nullable RaftSession session;
 
-    public OrderLoads(RaftNode node, long seed) {
+    OrderLoads(RaftNode node, OrderFormat<C, Q> format, long seed) {
         this.node = node;
-        client = Orders.PROTOCOL.client(node);
+        this.format = format;
+        client = format.protocol().client(node);
+        rawBytes = format.protocol().commands().encode(format.put().apply(500)).length;
         random = new SplittableRandom(seed);
     }
 
     public void fill(long rows) {
         for (long from = 0; from < rows; from += ROWS_PER_FILL) {
-            Orders.Fill fill = new Orders.Fill(from, Math.min(rows, from + ROWS_PER_FILL));
+            C fill = format.fill().apply(from, Math.min(rows, from + ROWS_PER_FILL));
             Retries.untilSuccess(() -> client.propose(fill)).join();
         }
     }
@@ -75,22 +78,22 @@ public final class OrderLoads {
 
     private Supplier<CompletableFuture<?>> operation(Request request, long rows) {
         return switch (request) {
-            case BYTES -> () -> node.propose(new byte[RAW_BYTES]);
+            case BYTES -> () -> node.propose(new byte[rawBytes]);
             case BYTES_IN_SESSION -> {
                 RaftSession shared = newSession();
-                yield () -> shared.propose(new byte[RAW_BYTES]);
+                yield () -> shared.propose(new byte[rawBytes]);
             }
             case TYPED -> () -> client.propose(put(rows));
             case TYPED_IN_SESSION -> {
-                var inSession = Orders.PROTOCOL.client(node, newSession());
+                var inSession = format.protocol().client(node, newSession());
                 yield () -> inSession.propose(put(rows));
             }
-            case READ -> () -> client.read(ReadPolicy.LINEARIZABLE, random.nextLong(rows));
+            case READ -> () -> client.read(ReadPolicy.LINEARIZABLE, format.get().apply(random.nextLong(rows)));
         };
     }
 
-    private Orders.Put put(long rows) {
-        return new Orders.Put(Orders.Order.of(random.nextLong(rows)));
+    private C put(long rows) {
+        return format.put().apply(random.nextLong(rows));
     }
 
     /** The previous session may have expired during other loads. */

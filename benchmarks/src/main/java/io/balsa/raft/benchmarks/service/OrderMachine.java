@@ -3,25 +3,36 @@ package io.balsa.raft.benchmarks.service;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandValidator;
 import io.balsa.raft.QueryHandler;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.typed.TypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /** The order service's state machine, with timed captures and restores. A command that begins with a zero byte bypasses the service. */
 public final class OrderMachine implements StateMachine, CommandValidator, QueryHandler {
 
     private static final byte[] RAW_RESULT = Orders.PROTOCOL.results().encode(true);
 
-    private final Orders orders;
+    private final TypedStateMachine<?, ?, ?, ?> orders;
+    private final LongSupplier rows;
+    private final OrderFormat<?, ?> format;
     private final AtomicLong slowestCaptureNanos = new AtomicLong();
     private volatile long restoreNanos;
 
     private OrderMachine(Orders orders) {
+        this(orders, orders::rows, Orders.FORMAT);
+    }
+
+    private OrderMachine(TypedStateMachine<?, ?, ?, ?> orders, LongSupplier rows, OrderFormat<?, ?> format) {
         this.orders = orders;
+        this.rows = rows;
+        this.format = format;
     }
 
     public static OrderMachine withState() {
@@ -30,6 +41,16 @@ public final class OrderMachine implements StateMachine, CommandValidator, Query
 
     public static OrderMachine withTable() {
         return new OrderMachine(new Orders.InTable());
+    }
+
+    public static OrderMachine withProtobuf() {
+        ProtobufOrders orders = new ProtobufOrders();
+        return new OrderMachine(orders, orders::rows, ProtobufOrders.FORMAT);
+    }
+
+    /** The loads in this state machine's encoding. */
+    public OrderLoads<?, ?> loads(RaftNode node, long seed) {
+        return new OrderLoads<>(node, format, seed);
     }
 
     @Override
@@ -70,7 +91,7 @@ public final class OrderMachine implements StateMachine, CommandValidator, Query
 
     /** Called on the apply thread. */
     public long rows() {
-        return orders.rows();
+        return rows.getAsLong();
     }
 
     /** The slowest capture since the last call. */

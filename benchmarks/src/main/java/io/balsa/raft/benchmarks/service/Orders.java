@@ -16,6 +16,9 @@ abstract class Orders extends TypedStateMachine<Orders.Change, Boolean, Long, Or
     static final Protocol<Change, Boolean, Long, Order> PROTOCOL =
             JacksonCodec.protocol(Change.class, Boolean.class, Long.class, Order.class);
 
+    static final OrderFormat<Change, Long> FORMAT =
+            new OrderFormat<>(PROTOCOL, id -> new Put(Order.of(id)), Fill::new, id -> id);
+
     record Line(String item, int count, long cents) {}
 
     record Order(long id, String customer, String status, List<Line> lines) {

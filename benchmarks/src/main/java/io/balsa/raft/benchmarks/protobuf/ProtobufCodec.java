@@ -1,0 +1,97 @@
+package io.balsa.raft.benchmarks.protobuf;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import io.balsa.raft.typed.Codec;
+import io.balsa.raft.typed.Protocol;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Encodes messages deterministically, and refuses to decode what this build's schema does not know. */
+public final class ProtobufCodec<M extends Message> implements Codec<M> {
+
+    private final Parser<M> parser;
+
+    private ProtobufCodec(Parser<M> parser) {
+        this.parser = parser;
+    }
+
+    /** A codec for table rows and other stored values. */
+    public static <M extends Message> Codec<M> of(Parser<M> parser) {
+        return new ProtobufCodec<>(parser);
+    }
+
+    /** A service's codecs. Results may have unknown fields, so that old clients can read those of new nodes. */
+    public static <C extends Message, R extends Message, Q extends Message, A extends Message>
+            Protocol<C, R, Q, A> protocol(Parser<C> commands, Parser<R> results, Parser<Q> queries, Parser<A> answers) {
+        return new Protocol<>(of(commands), lenient(results), of(queries), lenient(answers));
+    }
+
+    private static <M extends Message> Codec<M> lenient(Parser<M> parser) {
+        ProtobufCodec<M> codec = new ProtobufCodec<>(parser);
+        return Codec.of(codec::encode, codec::parse);
+    }
+
+    @Override
+    public byte[] encode(M message) {
+        byte[] bytes = new byte[message.getSerializedSize()];
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        out.useDeterministicSerialization(); // toByteArray writes a map in the order in which it was filled
+        try {
+            message.writeTo(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes;
+    }
+
+    @Override
+    public Optional<byte[]> canonicalForm(M message) {
+        return Optional.of(encode(message));
+    }
+
+    @Override
+    public M decode(byte[] bytes) {
+        M message = parse(bytes);
+        requireKnown(message);
+        return message;
+    }
+
+    private M parse(byte[] bytes) {
+        try {
+            return parser.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("not a Protobuf message: " + e.getMessage(), e);
+        }
+    }
+
+    /** A node that ignored a new field would apply the command differently from the nodes that know the field. */
+    private static void requireKnown(Object value) {
+        if (value instanceof Message message) {
+            var unknown = message.getUnknownFields().asMap();
+            if (!unknown.isEmpty()) {
+                throw new IllegalArgumentException(
+                        message.getDescriptorForType().getFullName() + " has unknown fields " + unknown.keySet());
+            }
+            for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+                boolean isScalar = field.getJavaType() != JavaType.MESSAGE && field.getJavaType() != JavaType.ENUM;
+                if (!isScalar && (field.isRepeated() || message.hasField(field))) {
+                    requireKnown(message.getField(field));
+                }
+            }
+        } else if (value instanceof List<?> values) {
+            values.forEach(ProtobufCodec::requireKnown);
+        } else if (value instanceof EnumValueDescriptor constant
+                && constant.getType().findValueByNumber(constant.getNumber()) == null) {
+            throw new IllegalArgumentException(
+                    constant.getType().getFullName() + " has no value " + constant.getNumber());
+        }
+    }
+}
