@@ -77,6 +77,11 @@ final class Build implements StateMachine, QueryHandler {
     }
 
     @Override
+    public Optional<QueryHandler> captureView() {
+        return ((QueryHandler) registers).captureView();
+    }
+
+    @Override
     public Optional<SnapshotWriter> snapshot() {
         return registers.snapshot();
     }

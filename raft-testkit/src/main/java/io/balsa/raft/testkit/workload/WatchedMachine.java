@@ -75,6 +75,12 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine, Quer
         return ((QueryHandler) machine).query(query);
     }
 
+    /** The action before each query blocks the apply thread, so a view does not run it. */
+    @Override
+    public Optional<QueryHandler> captureView() {
+        return ((QueryHandler) machine).captureView();
+    }
+
     @Override
     public void levelChanged(int from, int to) {
         machine.levelChanged(from, to);
