@@ -6,12 +6,16 @@ import static io.balsa.raft.runtime.SteppedNode.TWO;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
+import io.balsa.raft.message.TimeoutNow;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -180,5 +184,97 @@ class LeaseReadsTest {
 
         assertThat(failureOf(read)).hasMessage("missing");
         assertThat(rounds()).isZero();
+    }
+
+    /** A first read makes the consensus agent publish the lease. */
+    private void publish() {
+        CompletableFuture<Integer> first = leader.node.read(ReadPolicy.LEASE, () -> 0);
+        leader.agents.runAll();
+        assertThat(first).isCompleted();
+    }
+
+    private boolean skipsTheConsensusAgent() {
+        CompletableFuture<Integer> read = read();
+        leader.agents.step("apply");
+        return read.isDone();
+    }
+
+    @Test
+    void skipsTheConsensusAgentOnceTheLeaseIsPublished() {
+        assertThat(skipsTheConsensusAgent()).isFalse();
+        leader.agents.runAll();
+
+        assertThat(skipsTheConsensusAgent()).isTrue();
+        assertThat(leader.agents.hasWork("consensus")).isFalse();
+    }
+
+    @Test
+    void waitsForWhatWasCommittedAfterTheLeaseWasPublished() {
+        publish();
+        leader.agents.block("apply");
+        for (int i = 0; i < 3; i++) {
+            var unused = leader.propose("command");
+            leader.agents.runAll();
+            leader.acknowledge();
+        }
+        int committed = (int) (leader.status().commitIndex() - leader.status().appliedIndex());
+
+        CompletableFuture<Integer> read = leader.node.read(ReadPolicy.LEASE, leader.recorder.applied::size);
+        leader.agents.block("consensus");
+        leader.agents.unblock("apply");
+        leader.agents.runAll();
+
+        assertThat(committed).isGreaterThan(1);
+        assertThat(read).isCompletedWithValue(committed);
+    }
+
+    @Test
+    void reachesTheCoreOnceForEachRenewal() {
+        publish();
+
+        beat();
+
+        assertThat(skipsTheConsensusAgent()).isFalse();
+        leader.agents.runAll();
+        assertThat(skipsTheConsensusAgent()).isTrue();
+    }
+
+    @Test
+    void doesNotRunOnAPublishedLeaseThatHasExpired() {
+        publish();
+
+        leader.pause(Duration.ofMillis(900));
+
+        assertThat(skipsTheConsensusAgent()).isFalse();
+        assertThat(queries).isZero();
+        answer();
+        assertThat(queries).isEqualTo(1);
+    }
+
+    @Test
+    void findsNoPublishedLeaseOnceATimeoutNowIsSent() {
+        publish();
+        List<Boolean> skipped = new ArrayList<>();
+        leader.transport.onSend = message -> {
+            if (message instanceof TimeoutNow && skipped.isEmpty()) {
+                skipped.add(skipsTheConsensusAgent());
+            }
+        };
+
+        var unused = leader.node.transferLeadership(2);
+        answer();
+
+        assertThat(skipped).containsExactly(false);
+    }
+
+    @Test
+    void failsIfTheNodeClosesBeforeThePublishedLeaseServesIt() {
+        publish();
+        CompletableFuture<Integer> read = read();
+
+        leader.close();
+
+        assertThat(failureOf(read)).isInstanceOf(NodeStoppedException.class);
+        assertThat(leader.running().waitingReads()).isZero();
     }
 }

@@ -2,9 +2,13 @@ package io.balsa.raft.runtime;
 
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.AgentScheduler;
+import io.balsa.raft.runtime.agent.QueryThreads;
+import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 
 /** Agents that run only when they are told to, all on one thread. */
@@ -16,6 +20,7 @@ public final class SteppedAgents implements AgentScheduler {
     private final Set<String> eager = new HashSet<>();
     private final Set<String> slowToStop = new HashSet<>();
     private final Set<String> blocked = new HashSet<>();
+    private final Queue<Runnable> queryRunners = new ArrayDeque<>();
     private boolean needsWakeUps;
 
     private final class Stepped implements Handle {
@@ -154,6 +159,20 @@ public final class SteppedAgents implements AgentScheduler {
             throw new IllegalArgumentException("no agent " + name);
         }
         return stepped;
+    }
+
+    /** Runs the oldest runner that waits for a query thread. Returns false if there is none. */
+    boolean stepQueries() {
+        Runnable runner = queryRunners.poll();
+        if (runner != null) {
+            runner.run();
+        }
+        return runner != null;
+    }
+
+    @Override
+    public Optional<QueryThreads> queryThreads() {
+        return Optional.of(new QueryThreads(queryRunners::add, 2));
     }
 
     @Override

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A transport that records sent messages, and lets a test inject received messages and failures. */
@@ -36,6 +37,7 @@ public final class TracedTransport implements Transport {
     private final Map<Class<?>, Set<Lane>> lanes = new HashMap<>();
     private String failing = "";
     List<Member> peers = List.of();
+    Consumer<Message> onSend = message -> {};
     String advertised = "";
     Runnable onStart = () -> {};
     Runnable onClose = () -> {};
@@ -132,6 +134,7 @@ public final class TracedTransport implements Transport {
         }
         enter("send " + message.getClass().getSimpleName() + " to " + to.value());
         sent.add(message);
+        onSend.accept(message);
         lanes.computeIfAbsent(message.getClass(), type -> EnumSet.noneOf(Lane.class))
                 .add(frame.lane());
     }
