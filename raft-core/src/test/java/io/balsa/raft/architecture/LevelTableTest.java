@@ -58,6 +58,8 @@ final class LevelTableTest {
             case SQL_EXACT_GUARDS -> "AUTOINCREMENT";
             case UNDONE_COMMANDS -> "changes no row";
             case TABLE_KEYS -> "unpaired surrogate";
+            case EMPTY_REFERENCES -> "Optional<JsonNode>";
+            case STABLE_DIGITS -> "Double.MIN_VALUE";
         };
     }
 }

@@ -36,7 +36,7 @@ final class CanonicalReaders extends ValueDeserializerModifier {
     @Override
     public ValueDeserializer<?> modifyDeserializer(
             DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> standard) {
-        if (bean.getBeanClass().getName().equals(Losses.TIME) && isJacksons(standard)) {
+        if (bean.getBeanClass().getName().equals(Losses.TIME) && Mappers.isJacksons(standard)) {
             return new TimeReader(standard);
         }
         return readsTimestamps(bean.getBeanClass(), standard) ? new DateReader(standard) : standard;
@@ -82,11 +82,7 @@ final class CanonicalReaders extends ValueDeserializerModifier {
     }
 
     private static boolean readsTimestamps(Class<?> type, Object reader) {
-        return (type == Date.class || type.getName().equals(Losses.TIMESTAMP)) && isJacksons(reader);
-    }
-
-    private static boolean isJacksons(Object reader) {
-        return reader.getClass().getName().startsWith(ValueDeserializer.class.getPackageName());
+        return (type == Date.class || type.getName().equals(Losses.TIMESTAMP)) && Mappers.isJacksons(reader);
     }
 
     private static Instant instant(String text, DeserializationContext context) {

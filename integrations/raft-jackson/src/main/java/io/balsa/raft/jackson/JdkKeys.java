@@ -61,7 +61,8 @@ final class JdkKeys extends KeyDeserializer {
         int level = ApplyScope.libraryLevel();
         return level > ApplyScope.OUTSIDE
                 && !LibraryFeature.EXACT_KEYS.isActiveAt(level)
-                && (ApplyScope.valueFormat() == ValueFormat.ORIGINAL || ValueFormat.at(level) == ValueFormat.STABLE);
+                && (!ApplyScope.valueFormat().isStable()
+                        || ValueFormat.at(level).isStable());
     }
 
     /** Jackson takes the script and the extensions, which follow the {@code #} of {@link Locale#toString}, for a variant. */

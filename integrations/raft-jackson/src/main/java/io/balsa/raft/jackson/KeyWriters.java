@@ -1,12 +1,10 @@
 package io.balsa.raft.jackson;
 
 import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ValueFormat;
 import java.io.StringWriter;
 import java.util.Iterator;
 import java.util.Objects;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.io.NumberOutput;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.SerializationConfig;
@@ -53,7 +51,7 @@ final class KeyWriters extends ValueSerializerModifier {
 
         /** The style of a snapshot that this thread writes. */
         static Style ofSnapshot() {
-            return ApplyScope.valueFormat() == ValueFormat.STABLE ? STABLE : UNAMBIGUOUS;
+            return ApplyScope.valueFormat().isStable() ? STABLE : UNAMBIGUOUS;
         }
     }
 
@@ -136,10 +134,10 @@ final class KeyWriters extends ValueSerializerModifier {
 
         private String textOf(Object key, SerializationContext context) {
             if (key instanceof Double number) {
-                return NumberOutput.toString(number.doubleValue(), true);
+                return StableDigits.toString(number.doubleValue());
             }
             if (key instanceof Float number) {
-                return NumberOutput.toString(number.floatValue(), true);
+                return StableDigits.toString(number.floatValue());
             }
             String own = key.toString();
             if (!isGenerated(own, key)) {

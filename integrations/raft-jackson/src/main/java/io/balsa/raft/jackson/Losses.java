@@ -59,8 +59,9 @@ final class Losses extends ValueSerializerModifier {
     }
 
     private static boolean writesDates(BeanDescription.Supplier bean, ValueSerializer<?> standard) {
-        boolean isJacksons = standard.getClass().getName().startsWith(ValueSerializer.class.getPackageName());
-        return isJacksons && Date.class.isAssignableFrom(bean.getBeanClass()) && RoundTrip.isOfJdk(bean.getBeanClass());
+        return Mappers.isJacksons(standard)
+                && Date.class.isAssignableFrom(bean.getBeanClass())
+                && RoundTrip.isOfJdk(bean.getBeanClass());
     }
 
     private enum Position {

@@ -18,6 +18,7 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.ValueSerializerModifier;
@@ -38,23 +39,25 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
     }
 
     /** Twice that of a request, because the state and the results wrap what commands contain. */
-    private static final int MAX_DEPTH = 2 * StreamReadConstraints.DEFAULT_MAX_DEPTH;
+    private static final int MAX_DEPTH = 2 * JacksonDefaults.MAX_DEPTH;
 
     /**
      * Jackson shares its table of names between parsers, so whether it overflows would depend on earlier input. Only the size of the
      * command limits a string: Jackson's default is below the largest command, and has changed between its releases.
      */
-    private static final JsonFactory LIMITED = JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.defaults()
-                    .rebuild()
+    private static final JsonFactory LIMITED = StableDigits.addTo(JsonFactory.builder())
+            .streamReadConstraints(JacksonDefaults.readLimits()
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())
+            .streamWriteConstraints(JacksonDefaults.writeLimits())
             .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             .build();
 
     /** Any string in a command can become a map key in the state, and the snapshot must still be readable. */
     private static final JsonFactory UNLIMITED = LIMITED.rebuild()
             .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxDocumentLength(-1)
+                    .maxTokenCount(-1)
                     .maxNameLength(Integer.MAX_VALUE)
                     .maxStringLength(Integer.MAX_VALUE)
                     .maxNumberLength(Integer.MAX_VALUE)
@@ -66,7 +69,7 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
 
     static final Mappers VALUES = forValues(builder().build());
 
-    static final Mappers REQUESTS = basedOn(forMessages(builderOn(LIMITED))
+    static final Mappers REQUESTS = forRequests(forMessages(builderOn(LIMITED))
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
             .build());
 
@@ -98,13 +101,18 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
                 .anyMatch(SealedTypes.class::isInstance);
     }
 
+    /** Whether this serializer or deserializer is Jackson's, and not the application's. */
+    static boolean isJacksons(Object handler) {
+        return handler.getClass().getName().startsWith(ObjectMapper.class.getPackageName());
+    }
+
     /** A value may be a stored key, which must be found again. So only snapshots leave its empty components out. */
     static Mappers forValues(ObjectMapper original) {
         ObjectMapper current = withStableText(original);
         return new Mappers(
                 withModifier(withKeys(original, Style.ORIGINAL), new StableOrder()),
                 current,
-                withIntrospector(current, new EmptyOptionals()),
+                withIntrospector(current, EmptyOptionals.IN_SNAPSHOTS),
                 withModifier(current, new StableOrder()));
     }
 
@@ -117,10 +125,9 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
                 .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED)
                 .defaultAttributes(
                         base.serializationConfig().getAttributes().withSharedAttribute(Style.CANONICAL, true))
-                .addModule(new SimpleModule(CanonicalReaders.class.getName())
-                        .setDeserializerModifier(new CanonicalReaders(base)))
+                .addModule(reading(new CanonicalReaders(base)))
                 .build();
-        ObjectMapper unsorted = withIntrospector(withKeys(exact, Style.CANONICAL), new EmptyOptionals());
+        ObjectMapper unsorted = withIntrospector(withKeys(exact, Style.CANONICAL), EmptyOptionals.COMPONENTS);
         ObjectMapper sorted = withModifier(unsorted, new CanonicalOrder());
         return new Mappers(sorted, unsorted, sorted, sorted);
     }
@@ -137,7 +144,18 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
 
     private static Mappers basedOn(ObjectMapper original) {
         return new Mappers(
-                withKeys(original, Style.ORIGINAL), withIntrospector(withStableText(original), new EmptyOptionals()));
+                withKeys(original, Style.ORIGINAL),
+                withIntrospector(withStableText(original), EmptyOptionals.COMPONENTS));
+    }
+
+    /** A command must be fit for a snapshot. */
+    private static Mappers forRequests(ObjectMapper original) {
+        Mappers plain = basedOn(original);
+        return new Mappers(
+                plain.original,
+                plain.current,
+                withIntrospector(withStableText(original), EmptyOptionals.IN_SNAPSHOTS),
+                plain.stored);
     }
 
     private static Mappers commandResults() {
@@ -169,9 +187,9 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
                 .build();
     }
 
-    /** A new mapper that writes a {@link Sample}. */
-    ObjectMapper sampling() {
-        return withModifier(current, new SampleWriters());
+    /** A new mapper that writes a {@link Sample} of what {@code whole} writes. */
+    static ObjectMapper sampling(ObjectMapper whole) {
+        return withModifier(whole, new SampleWriters());
     }
 
     /** The mapper's own introspectors take precedence, so explicit annotations do too. */
@@ -187,8 +205,11 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
     }
 
     private static JsonMapper.Builder forMessages(JsonMapper.Builder builder) {
-        return builder.addModule(
-                new SimpleModule(KotlinObjects.class.getName()).setDeserializerModifier(new KotlinObjects()));
+        return builder.addModule(reading(new KotlinObjects()));
+    }
+
+    private static SimpleModule reading(ValueDeserializerModifier modifier) {
+        return new SimpleModule(modifier.getClass().getName()).setDeserializerModifier(modifier);
     }
 
     static JsonMapper.Builder builder() {
@@ -196,9 +217,11 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
     }
 
     private static JsonMapper.Builder builderOn(JsonFactory factory) {
-        return JsonMapper.builder(factory)
+        return JacksonDefaults.setIn(JsonMapper.builder(factory))
                 .annotationIntrospector(new SealedTypes())
                 .addModule(new KeyReaders())
+                .addModule(new EmptyReferences())
+                .addModule(reading(new MissingPrimitives()))
                 .addModule(new SimpleModule(Losses.class.getName()).setSerializerModifier(new Losses()))
                 // By getters, a private field would be left out and a derived value could not be read back.
                 .changeDefaultVisibility(visible -> visible.withVisibility(PropertyAccessor.FIELD, Visibility.ANY)

@@ -25,9 +25,11 @@ final class StateCheck {
     private final Mappers mappers;
     private final JavaType type;
     private final Consumer<String> warnings;
-    private volatile @Nullable ObjectMapper sampling; // built late, because it delays startup
+    private final Lazy<ObjectMapper> sampling; // built late, because it delays startup
 
-    StateCheck(Mappers mappers, JavaType type, Consumer<String> warnings) {
+    /** @param whole leaves out what the checked bytes leave out */
+    StateCheck(Mappers mappers, ObjectMapper whole, JavaType type, Consumer<String> warnings) {
+        sampling = new Lazy<>(() -> Mappers.sampling(whole));
         this.mappers = mappers;
         this.type = type;
         this.warnings = warnings;
@@ -65,14 +67,10 @@ final class StateCheck {
 
     /** Empty if the sample is large too, as that of one long string is. */
     private Optional<byte[]> write(Object value, Sample sample, int wholeBytes) {
-        ObjectMapper mapper = sampling;
-        if (mapper == null) {
-            mapper = mappers.sampling();
-            sampling = mapper;
-        }
         Limited out = new Limited(Math.max(MAX_WHOLE_BYTES, wholeBytes / SAMPLE_DIVISOR));
         try {
-            mapper.writerFor(type)
+            sampling.get()
+                    .writerFor(type)
                     .withAttribute(Sample.class, sample)
                     .withAttribute(KeyWriters.Style.class, KeyWriters.Style.ofSnapshot())
                     .writeValue(out, value);

@@ -3,6 +3,8 @@ package io.balsa.raft.jackson;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.runtime.state.ApplyScope;
@@ -172,7 +174,24 @@ final class AddedFieldTest {
     record CountedStock(String item, int count) {}
 
     @Test
+    void aRestoreWarnsOnceOfAnAddedPrimitiveThatJacksonFillsIn() throws IOException {
+        assumeTrue(JacksonVersion.FILLS_IN_PRIMITIVES);
+        var upgraded = new Machine<>(new CountedStock("", 0), JacksonCodec.of(CountedStock.class));
+
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
+            upgraded.restore(snapshotOf(new Stock("nut"), JacksonCodec.of(Stock.class)));
+
+            assertThat(upgraded.rows.get(1L)).contains(new CountedStock("nut", 0));
+            assertThat(log.containing("CountedStock.count"))
+                    .singleElement()
+                    .asString()
+                    .contains("declare it as Optional");
+        }
+    }
+
+    @Test
     void aRestoreAdvisesOptionalForAnAddedPrimitive() {
+        assumeFalse(JacksonVersion.FILLS_IN_PRIMITIVES);
         var upgraded = new Machine<>(new CountedStock("", 0), JacksonCodec.of(CountedStock.class));
 
         assertThatThrownBy(() -> upgraded.restore(snapshotOf(new Stock("nut"), JacksonCodec.of(Stock.class))))
@@ -182,6 +201,7 @@ final class AddedFieldTest {
 
     @Test
     void aCommandKeepsItsErrorForAnAddedPrimitiveAndTheLogHasTheAdvice() {
+        assumeFalse(JacksonVersion.FILLS_IN_PRIMITIVES);
         byte[] stored = JacksonCodec.canonical(Stock.class).encode(new Stock("nut"));
         Codec<CountedStock> codec = JacksonCodec.canonical(CountedStock.class);
 

@@ -171,8 +171,13 @@ final class CanonicalTest {
             within(4, STABLE, () -> codec.encode(lossy));
             byte[] bytes = within(4, STABLE, () -> codec.encode(lossy));
 
-            assertThat(log.containing("names of their classes")).hasSize(1);
-            assertThatIllegalArgumentException().isThrownBy(() -> codec.decode(bytes));
+            if (JacksonVersion.KEEPS_TYPES_OF_VIEWS) {
+                assertThat(log.containing("names of their classes")).isEmpty();
+                assertThat(codec.decode(bytes)).isEqualTo(lossy);
+            } else {
+                assertThat(log.containing("names of their classes")).hasSize(1);
+                assertThatIllegalArgumentException().isThrownBy(() -> codec.decode(bytes));
+            }
         }
     }
 

@@ -75,7 +75,7 @@ final class CodecComparison {
                     ApplyScope.SNAPSHOT_WRITER,
                     1,
                     Levels.LATEST_LIBRARY);
-            done += Scopes.within(level, inputs.any(ValueFormat.values()), this::compareOneValue);
+            done += Scopes.within(level, inputs.any(ValueFormat.ORIGINAL, ValueFormat.STABLE), this::compareOneValue);
         }
     }
 

@@ -93,7 +93,7 @@ final class JacksonCodecTest {
             })
     void invalidCommandsAreRejected(String text) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> COMMANDS.decode(json(text)))
+                .isThrownBy(() -> COMMANDS.validate(json(text)))
                 .withMessageStartingWith("cannot decode Op: ");
     }
 
@@ -135,7 +135,7 @@ final class JacksonCodecTest {
     @Test
     void subtypesWithOneNameAreRejected() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> JacksonCodec.of(Ambiguous.class))
+                .isThrownBy(() -> JacksonCodec.of(Ambiguous.class).encode(new Same()))
                 .withMessageContaining("share the name Same");
     }
 

@@ -182,7 +182,7 @@ final class JdkKeysPropertyTest {
         Codec<Map<Object, Object>> codec = mapsOf(type);
         for (Object value : values) {
             Map<Object, Object> map = Map.of(value, value);
-            for (ValueFormat format : ValueFormat.values()) {
+            for (ValueFormat format : Scopes.FORMATS) {
                 byte[] stored = within(4, format, () -> codec.encode(map));
 
                 assertThat(within(4, format, () -> codec.decode(stored))).isEqualTo(map);

@@ -4,10 +4,13 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ValueFormat;
 import io.balsa.raft.typed.Codec;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** Calls codecs as a node does. */
 final class Scopes {
+
+    static final List<ValueFormat> FORMATS = List.of(ValueFormat.ORIGINAL, ValueFormat.STABLE);
 
     private Scopes() {}
 
@@ -23,7 +26,7 @@ final class Scopes {
     /** Runs the check on a plain thread, and with each format in a snapshot, its writer, a query and a command of each level. */
     static void everywhere(Runnable check) {
         check.run();
-        for (ValueFormat format : ValueFormat.values()) {
+        for (ValueFormat format : FORMATS) {
             for (int level = ApplyScope.SNAPSHOT_WRITER; level <= Levels.LATEST_LIBRARY; level++) {
                 within(level, format, () -> {
                     check.run();

@@ -109,11 +109,12 @@ final class StableOrderPropertyTest {
     void anOrderThatDiffersBetweenProcessesNeverReachesTheBytes() {
         Codec<Key> codec = JacksonCodec.of(Key.class);
         CRC32 checksum = new CRC32();
+        int level = JacksonVersion.SHORTENS_DIGITS ? 6 : 4; // some keys hold Double.MIN_VALUE
 
         for (int seed = 0; seed < SEEDS; seed++) {
             Key key = new UserTypes(seed, 1).next(Key.class);
             Key equal = new UserTypes(seed, 2).next(Key.class);
-            byte[] stored = within(4, STABLE, () -> codec.encode(key));
+            byte[] stored = within(level, STABLE, () -> codec.encode(key));
 
             assertThat(codec.encode(equal)).as("seed %d", seed).isEqualTo(stored);
             assertThat(codec.decode(stored)).as("seed %d", seed).isEqualTo(key);

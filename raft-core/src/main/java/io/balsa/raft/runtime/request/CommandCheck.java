@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the size and validity of local and forwarded proposals before they are queued. Thread-safe. */
@@ -34,8 +35,11 @@ public final class CommandCheck {
     private final List<CommandValidator> validators;
     private final @Nullable TimedStateMachine timed;
     private final HeapFailures heapFailures;
+    private final IntSupplier libraryLevel;
 
-    public CommandCheck(NodeParts parts, Clock clock) {
+    /** @param libraryLevel the level at which a new command would be applied, so that validators decode it as {@code apply} will */
+    public CommandCheck(NodeParts parts, Clock clock, IntSupplier libraryLevel) {
+        this.libraryLevel = libraryLevel;
         heapFailures = new HeapFailures(clock);
         maxCommandBytes = parts.config().maxCommandBytes();
         oversizedBytes = Oversize.threshold(parts.config());
@@ -59,9 +63,11 @@ public final class CommandCheck {
         }
         ThreadLevels.takeRequired();
         int outerLevel = ThreadLevels.set(ThreadLevels.NONE); // a callback may propose on an apply thread
+        int outerLibraryLevel = ThreadLevels.setLibrary(libraryLevel.getAsInt());
         try {
             return refusalOf(proposal.kind(), proposal.command());
         } finally {
+            ThreadLevels.setLibrary(outerLibraryLevel);
             ThreadLevels.set(outerLevel);
             proposal.needLevel(ThreadLevels.takeRequired());
         }

@@ -1,6 +1,8 @@
 package io.balsa.raft.runtime.state;
 
+import io.balsa.raft.Levels;
 import io.balsa.raft.async.ThreadLevels;
+import java.util.function.Supplier;
 
 /**
  * Reports to the library's codecs whether the current thread is applying an entry, and at which library level, or restoring a snapshot.
@@ -57,7 +59,31 @@ public final class ApplyScope {
      * gets {@link ValueFormat#STABLE}.
      */
     public static ValueFormat valueFormat() {
-        return LEVEL.get()[1] == 0 ? ValueFormat.STABLE : ValueFormat.ORIGINAL;
+        return (LEVEL.get()[1] == 0 ? ValueFormat.STABLE : ValueFormat.ORIGINAL).withLevel(stateLevel());
+    }
+
+    /**
+     * The library level of the state whose entry, query, snapshot or restore this thread is running, or for which it validates a command.
+     * Any other thread gets the latest level.
+     */
+    public static int stateLevel() {
+        int level = ThreadLevels.library();
+        return level == ThreadLevels.NONE ? Levels.LATEST_LIBRARY : level;
+    }
+
+    /** Runs the call with this {@link #stateLevel}. */
+    public static <T> T callAtStateLevel(int level, Supplier<T> call) {
+        int outer = ThreadLevels.setLibrary(level);
+        try {
+            return call.get();
+        } finally {
+            ThreadLevels.setLibrary(outer);
+        }
+    }
+
+    /** Whether this thread runs no entry, snapshot or restore. It may run a query. */
+    public static boolean isBesideState() {
+        return libraryLevel() == OUTSIDE && !isRestoring();
     }
 
     /**
@@ -69,8 +95,9 @@ public final class ApplyScope {
     public static void enter(int libraryLevel, ValueFormat format) {
         int[] scope = LEVEL.get();
         scope[0] = libraryLevel;
-        scope[1] = format == ValueFormat.STABLE ? 0 : 1;
+        scope[1] = format.isStable() ? 0 : 1;
         scope[2] = 0;
+        ThreadLevels.setLibrary(libraryLevel > OUTSIDE ? libraryLevel : format.libraryLevel());
     }
 
     /** Adds to the bytes that codecs have encoded since {@link #enter(int, ValueFormat)}, and returns the previous sum, modulo 2³². */

@@ -142,10 +142,10 @@ public record GroupState(
         return new GroupState(levels, history, confirmed, stores, initial, policyPaused, pinnedFormat, epoch);
     }
 
-    /** The format of the keys and values in the application's data. A raised library level does not change it. */
+    /** The format of the keys and values in the application's data. A raised library level does not change their encoding. */
     public ValueFormat valueFormat() {
-        boolean stableLevel = ValueFormat.at(levels.library()) == ValueFormat.STABLE;
-        return stableLevel == pinnedFormat ? ValueFormat.ORIGINAL : ValueFormat.STABLE;
+        boolean stableLevel = ValueFormat.at(levels.library()).isStable();
+        return (stableLevel == pinnedFormat ? ValueFormat.ORIGINAL : ValueFormat.STABLE).withLevel(levels.library());
     }
 
     /**
@@ -156,7 +156,7 @@ public record GroupState(
      */
     public GroupState keeping(ValueFormat format, int commonLibrary) {
         boolean pinned = LibraryFeature.PINNED_VALUE_FORMAT.isActiveAt(commonLibrary)
-                && format != ValueFormat.at(levels.library());
+                && format.isStable() != ValueFormat.at(levels.library()).isStable();
         return new GroupState(levels, history, confirmed, stores, initial, policyPaused, pinned, hashEpoch);
     }
 

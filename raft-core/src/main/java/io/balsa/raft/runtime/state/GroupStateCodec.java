@@ -45,7 +45,7 @@ final class GroupStateCodec {
         }
         int flags =
                 (state.initial() ? INITIAL : state.confirmed() ? CONFIRMED : 0) | (state.policyPaused() ? PAUSED : 0);
-        if (state.pinnedFormat() && state.valueFormat() == ValueFormat.STABLE) {
+        if (state.pinnedFormat() && state.valueFormat().isStable()) {
             members.put(PINNED_MARK, 0L);
         } else if (state.pinnedFormat()) {
             flags |= PINNED;
@@ -80,8 +80,7 @@ final class GroupStateCodec {
                 enrolled.put(NodeId.of(in.getLong()), in.getLong());
             }
             // A leader of an earlier release may carry PINNED_MARK over to level 3, where the mark means nothing.
-            boolean marked =
-                    ValueFormat.at(levels.library()) == ValueFormat.ORIGINAL && enrolled.remove(PINNED_MARK) != null;
+            boolean marked = !ValueFormat.at(levels.library()).isStable() && enrolled.remove(PINNED_MARK) != null;
             boolean windowRecorded = enrolled.remove(WINDOW_MARK, 0L);
             GroupState state = new GroupState(
                     levels,

@@ -10,7 +10,6 @@ import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.GroupState;
-import io.balsa.raft.runtime.state.ValueFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -101,7 +100,7 @@ public final class LevelSurvey {
     public GroupState activation(GroupState current, Levels levels) {
         // An earlier release cannot decode a state that is pinned to the original format. Once such a state is in the
         // log, the pin is therefore kept whatever levels the members report.
-        boolean settled = current.pinnedFormat() && current.valueFormat() == ValueFormat.ORIGINAL;
+        boolean settled = current.pinnedFormat() && !current.valueFormat().isStable();
         return enrolling(current, levels)
                 .keeping(current.valueFormat(), settled ? LibraryFeature.PINNED_VALUE_FORMAT.level() : commonLibrary());
     }

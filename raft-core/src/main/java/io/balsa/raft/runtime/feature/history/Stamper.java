@@ -216,6 +216,11 @@ public final class Stamper {
         return now.established || !now.latest.history().exists() ? Optional.of(now.committed) : Optional.empty();
     }
 
+    /** The library level at the end of the log, at which a new entry would be applied. Called by any thread. */
+    public int appendedLibraryLevel() {
+        return view.latest.levels().library();
+    }
+
     /** Whether the peer's release is known to have this feature, even if the group has not activated it. Called by any thread. */
     public boolean supports(NodeId peer, LibraryFeature feature) {
 

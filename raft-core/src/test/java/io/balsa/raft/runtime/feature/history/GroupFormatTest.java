@@ -86,7 +86,7 @@ final class GroupFormatTest {
         assertThat(GroupState.decode(bytes(hex))).isEqualTo(pinned.confirm());
         assertThat(GroupState.decode(bytes(hex.replaceFirst("00000002", "00000003")))
                         .valueFormat())
-                .isEqualTo(ValueFormat.STABLE);
+                .isSameAs(ValueFormat.STABLE.withLevel(3));
     }
 
     @Test
@@ -98,7 +98,7 @@ final class GroupFormatTest {
         assertThat(HexFormat.of().formatHex(pinned.encode())).isEqualTo(hex);
         assertThat(GroupState.decode(bytes(hex))).isEqualTo(pinned);
         assertThat(pinned.confirm().withPolicyPaused(true).byFirstLeader(STATE).valueFormat())
-                .isEqualTo(ValueFormat.ORIGINAL);
+                .isSameAs(ValueFormat.ORIGINAL.withLevel(4));
     }
 
     @ParameterizedTest
@@ -113,10 +113,15 @@ final class GroupFormatTest {
         "STABLE, 2, 2, ORIGINAL"
     })
     void anActivationKeepsTheFormatUnlessAnEarlierReleaseWouldWriteAnother(
-            ValueFormat before, int level, int commonLevel, ValueFormat after) {
+            String before, int level, int commonLevel, String after) {
         GroupState activation = new GroupState(new Levels(level, 2), HISTORY, false, STATE.enrolledStores());
 
-        assertThat(activation.keeping(before, commonLevel).valueFormat()).isEqualTo(after);
+        assertThat(activation.keeping(format(before), commonLevel).valueFormat())
+                .isSameAs(format(after).withLevel(level));
+    }
+
+    private static ValueFormat format(String encoding) {
+        return encoding.equals("STABLE") ? ValueFormat.STABLE : ValueFormat.ORIGINAL;
     }
 
     @Test

@@ -1,0 +1,133 @@
+package io.balsa.raft.jackson;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.Levels;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.fixtures.nodes.Nodes;
+import io.balsa.raft.typed.Codec;
+import io.balsa.raft.typed.Protocol;
+import io.balsa.raft.typed.StateTable;
+import io.balsa.raft.typed.TypedStateMachine;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.IntNode;
+
+@DisplayName("MissingDocumentTest: On real nodes, a missing document")
+final class MissingDocumentTest {
+
+    record Document(Optional<JsonNode> body) {}
+
+    private static final Document NONE = new Document(Optional.empty());
+
+    private static final Protocol<Document, Document, String, Document> PROTOCOL =
+            JacksonCodec.protocol(Document.class, Document.class, String.class, Document.class);
+
+    /** Keeps the latest document, and notes what each part of it sees. */
+    private static final class Store extends TypedStateMachine<Document, Document, String, Document> {
+        final Set<String> seen = ConcurrentHashMap.newKeySet();
+        final State<Document> initial = state(NONE, JacksonCodec.canonical(Document.class));
+        final StateTable<Long, Document> rows =
+                declareTable("rows", Codec.int64(), JacksonCodec.canonical(Document.class));
+
+        Store() {
+            super(PROTOCOL);
+        }
+
+        @Override
+        protected void check(Document command) {
+            see("check", command);
+        }
+
+        @Override
+        protected Document execute(Document command) {
+            see("command", command);
+            rows.put(1L, command.body().filter(JsonNode::isNumber).isPresent() ? command : NONE);
+            see("row", row());
+            see(
+                    "helper",
+                    CompletableFuture.supplyAsync(this::row, task -> new Thread(task).start())
+                            .join());
+            return NONE;
+        }
+
+        @Override
+        protected Document read(String query) {
+            see("query", row());
+            return new Document(row().body().filter(JsonNode::isNumber));
+        }
+
+        private Document row() {
+            return rows.get(1L).orElse(NONE);
+        }
+
+        private void see(String place, Document document) {
+            seen.add(place + (document.body().isPresent() ? " present" : " empty"));
+        }
+    }
+
+    @AutoClose
+    private final Nodes nodes = new Nodes("c");
+
+    @Test
+    void isAwaitedUntilItExists() throws Exception {
+        var client = PROTOCOL.client(nodes.start(nodes.builder(1, 1).stateMachine(new Store())));
+        get(nodes.leader().barrier());
+        Document created = new Document(Optional.of(IntNode.valueOf(7)));
+
+        var awaited = client.await("", found -> found.body().isPresent());
+        Document before = get(client.read(""));
+        get(client.propose(created));
+
+        assertThat(before).isEqualTo(NONE);
+        assertThat(get(awaited)).isEqualTo(created);
+    }
+
+    @Test
+    void isEmptyForCallersAtOnceAndForTheStateMachineFromLevel6() throws Exception {
+        Store store = new Store();
+        nodes.config(config -> config.forwardProposals(true));
+        RaftNode node = nodes.start(nodes.builder(1, 3).stateMachine(store));
+        nodes.start(nodes.builder(2, 3).stateMachine(new Store()));
+        get(node.awaitLeader());
+        var client = PROTOCOL.client(node);
+
+        assertThat(get(client.propose(NONE))).isEqualTo(NONE);
+        assertThat(get(client.read(""))).isEqualTo(NONE);
+        assertThat(node.levels().orElseThrow().library())
+                .as("without the third member")
+                .isEqualTo(1);
+        assertThat(store.seen)
+                .containsOnly("check present", "command present", "row present", "helper present", "query present");
+
+        nodes.start(nodes.builder(3, 3).stateMachine(new Store()));
+        await().ignoreExceptions()
+                .until(() -> get(nodes.leader().features().activate(new Levels(6, 1)))
+                                .library()
+                        >= 6);
+        get(client.read(""));
+        store.seen.clear();
+
+        assertThat(get(client.propose(NONE))).isEqualTo(NONE);
+        assertThat(get(client.read(""))).isEqualTo(NONE);
+        assertThat(store.seen).containsOnly("check empty", "command empty", "row empty", "helper empty", "query empty");
+    }
+
+    @Test
+    void inTheInitialStateIsReadAsEarlierReleasesReadIt() {
+        assertThat(new Store().initial.get().body()).isPresent();
+    }
+
+    private static <T> T get(Future<T> future) throws Exception {
+        return future.get(30, SECONDS);
+    }
+}
