@@ -15,8 +15,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.annotation.JsonDeserialize;
@@ -91,6 +94,7 @@ record ServiceConfig(
                 throw new IllegalArgumentException(file + ": expected an object with the settings, but found null");
             }
             config.requireAll(file);
+            refuseControlCharacters(mapper, file);
             return config;
         } catch (JacksonException e) {
             TokenStreamLocation at = e.getLocation();
@@ -98,6 +102,20 @@ record ServiceConfig(
             Throwable cause = e.getCause();
             String reason = cause instanceof IllegalArgumentException ? cause.getMessage() : e.getOriginalMessage();
             throw new IllegalArgumentException(file + line + ": " + reason, e);
+        }
+    }
+
+    /** In JSON, the Windows path {@code "data\new"} is valid, and holds a line break. Only a time format has a use for such a character. */
+    private static void refuseControlCharacters(JsonMapper mapper, Path file) {
+        try (JsonParser parser = mapper.createParser(file)) {
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                if (token == JsonToken.VALUE_STRING
+                        && !"time_format".equals(parser.currentName())
+                        && parser.getString().chars().anyMatch(Character::isISOControl)) {
+                    throw new StreamReadException(
+                            parser, parser.currentName() + " has a single backslash; write / or \\\\ in a path");
+                }
+            }
         }
     }
 

@@ -1,10 +1,12 @@
 package io.balsa.raft.examples.production;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.fixtures.CapturedLog;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("ServiceConfigTest: The configuration of the production example")
 class ServiceConfigTest {
+
+    private static final Path SHIPPED = Path.of("src", "main", "config", "server.jsonc");
 
     @TempDir
     private Path directory;
@@ -59,6 +63,50 @@ class ServiceConfigTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith(directory.resolve("config").toString())
                 .hasMessageContaining(error);
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            data/1      | data\\raft    | line 33: data has a single backslash
+            n1.pem      | tls\\n1.pem   | line 24: certificate has a single backslash
+            events.json | logs\\bt.json | line 46: path has a single backslash
+            data/1      | my\\data      | line 33: Unrecognized character escape 'd'
+            """)
+    @DisplayName("names the line of a Windows path that JSON would misread")
+    void refusesSingleBackslashes(String path, String replacement, String error) {
+        assertThatThrownBy(() -> readWith(path, replacement)).hasMessageContaining(error);
+    }
+
+    @Test
+    @DisplayName("accepts a tab in the time format of events")
+    void acceptsATabInATimeFormat() throws IOException {
+        ServiceConfig config = readWith("\"output\"", "\"format\": {\"time_format\": \"15:04\\t\"}, \"output\"");
+
+        assertThat(config.events().toString()).contains("15:04\t");
+    }
+
+    @Test
+    @DisplayName("accepts a Windows path with doubled backslashes")
+    void acceptsDoubledBackslashes() throws IOException {
+        assertThat(readWith("data/1", "data\\\\raft").data()).isEqualTo(Path.of("data\\raft"));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    @DisplayName("accepts a byte order mark")
+    void acceptsAByteOrderMark(Charset charset) throws IOException {
+        Path file = Files.writeString(directory.resolve("marked"), "\uFEFF" + Files.readString(SHIPPED), charset);
+
+        assertThat(ServiceConfig.read(file)).isEqualTo(ServiceConfig.read(SHIPPED));
+    }
+
+    @Test
+    @DisplayName("names the line and the encoding if a comment is in Latin-1")
+    void namesTheEncoding() throws IOException {
+        String text = "// f\u00fcr Z\u00fcrich\n" + Files.readString(SHIPPED);
+        Path file = Files.writeString(directory.resolve("latin"), text, ISO_8859_1);
+
+        assertThatThrownBy(() -> ServiceConfig.read(file)).hasMessageContaining("line 1: Invalid UTF-8");
     }
 
     @Test
@@ -106,7 +154,7 @@ class ServiceConfigTest {
     }
 
     private ServiceConfig readWith(String text, String replacement) throws IOException {
-        String config = Files.readString(Path.of("src", "main", "config", "server.jsonc"));
+        String config = Files.readString(SHIPPED);
         return ServiceConfig.read(Files.writeString(directory.resolve("config"), config.replace(text, replacement)));
     }
 }

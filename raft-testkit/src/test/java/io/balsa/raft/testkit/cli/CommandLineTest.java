@@ -10,6 +10,7 @@ import io.balsa.raft.testkit.sweep.SweepResult;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -118,6 +119,16 @@ class CommandLineTest {
         assertThat(run("replay", good.toString())).isZero();
         assertThat(run("replay", bad.toString())).isEqualTo(2);
         assertThat(err.toString()).contains("bad.scenario, line 2, 'chaos = soon'");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "ISO-8859-1"})
+    @DisplayName("reads a scenario with a byte order mark, or with a comment in Latin-1")
+    void readsAFileAsEditorsSaveIt(Charset charset, @TempDir Path folder) throws IOException {
+        String mark = charset.name().startsWith("UTF") ? "\uFEFF" : "";
+        Path file = Files.writeString(folder.resolve("a.scenario"), mark + "seed = 17\r\n# f\u00fcr\r\n", charset);
+
+        assertThat(ReplayCommand.read(file).plan().seed()).isEqualTo(17);
     }
 
     @Test
