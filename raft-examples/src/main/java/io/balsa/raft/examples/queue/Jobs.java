@@ -16,7 +16,7 @@ final class Jobs {
     /** Adds a job. The client chooses a unique id, because a counter would repeat its ids after a restore. */
     record Submit(String id, String payload, int delayMillis) implements Change {}
 
-    /** Takes the oldest ready job. It becomes ready again unless it is completed within the lease. */
+    /** Takes the first ready job. Unless the job is completed within the lease, it becomes ready again or is parked. */
     record Claim(int leaseMillis) implements Change {}
 
     /** Moves a job to the outbox, unless it has been claimed again since this attempt. */
@@ -28,17 +28,21 @@ final class Jobs {
     /** Drops a job that is not complete. It needs application level 2. */
     record Cancel(String id) implements Change {}
 
-    /** The job that a command has submitted, claimed, completed or cancelled, if any. */
+    /** Puts a parked job at the back of the queue, for one more attempt. It needs application level 3. */
+    record Retry(String id) implements Change {}
+
+    /** The job that a command has acted on, if any. */
     record Reply(Optional<Job> job) {}
 
     /** A query names a table. */
     enum Table {
         JOBS,
         READY,
-        OUTBOX
+        OUTBOX,
+        PARKED
     }
 
-    /** A table's size. Only the outbox also lists its first rows. */
+    /** A table's size. The outbox and the parked jobs also list their first rows. */
     record Rows(long count, List<Job> first) {}
 
     /** @param time the log time at which the job is due, or was completed */
@@ -52,7 +56,7 @@ final class Jobs {
         }
     }
 
-    /** The key of the tables that are sorted by time. */
+    /** The key of the outbox. */
     record Slot(long time, String id) implements Comparable<Slot> {
         @Override
         public int compareTo(Slot other) {

@@ -7,6 +7,7 @@ import io.balsa.raft.examples.queue.Jobs.Claim;
 import io.balsa.raft.examples.queue.Jobs.Complete;
 import io.balsa.raft.examples.queue.Jobs.Job;
 import io.balsa.raft.examples.queue.Jobs.Reply;
+import io.balsa.raft.examples.queue.Jobs.Retry;
 import io.balsa.raft.examples.queue.Jobs.Rows;
 import io.balsa.raft.examples.queue.Jobs.Submit;
 import io.balsa.raft.examples.queue.Jobs.Table;
@@ -21,17 +22,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
-/** The remote side: it submits, cancels, counts or works on jobs. */
+/** The remote side: it submits, cancels, counts or works on jobs, and lists or retries the parked jobs. */
 final class QueueClient {
 
     private static final int LEASE_MILLIS = 30_000;
-    private static final Map<String, Integer> ARGUMENTS = Map.of("submit", 6, "cancel", 4, "count", 3, "work", 3);
+    private static final Map<String, Integer> ARGUMENTS =
+            Map.of("submit", 6, "cancel", 4, "count", 3, "work", 3, "parked", 3, "retry", 4);
 
     public static void main(String[] args) throws IOException {
         String token = System.getenv("BALSA_TOKEN");
         if (token == null || args.length < 3 || args.length != ARGUMENTS.getOrDefault(args[2], 0)) {
             System.err.println("Usage: BALSA_TOKEN=... QueueClient URLS AUTHORITIES"
-                    + " (submit ID PAYLOAD DELAY_MILLIS | cancel ID | count | work)");
+                    + " (submit ID PAYLOAD DELAY_MILLIS | cancel ID | count | work | parked | retry ID)");
             System.exit(2);
             return;
         }
@@ -47,6 +49,12 @@ final class QueueClient {
                 case "count" ->
                     queue.follow(Table.JOBS, rows -> System.out.println(rows.count() + " unfinished"))
                             .join();
+                case "parked" -> {
+                    Rows parked = queue.read(Table.PARKED).join();
+                    System.out.println(parked.count() + " parked");
+                    parked.first().forEach(System.out::println);
+                }
+                case "retry" -> print(queue.propose(new Retry(args[3])).join(), "no parked job has this id");
                 default -> work(queue);
             }
         } catch (CompletionException | IllegalArgumentException e) {

@@ -16,22 +16,20 @@ import io.balsa.raft.transport.http.Tls;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
-import java.io.StringReader;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Properties;
+import java.util.Map;
 import java.util.function.Consumer;
 
-/** One server. Its arguments are a properties file and its id, which replaces {@code {id}} in that file. */
+/** One server. Its arguments are the file of its {@link Settings} and its id. */
 final class QueueServer {
 
-    private final Properties settings = new Properties();
+    private final Settings settings;
     private final long id;
 
     QueueServer(Path file, long id) throws IOException {
-        settings.load(new StringReader(Files.readString(file).replace("{id}", Long.toString(id))));
+        settings = new Settings(file, id);
         this.id = id;
     }
 
@@ -40,26 +38,30 @@ final class QueueServer {
             System.err.println("Usage: QueueServer FILE ID");
             System.exit(2);
         }
-        var release = RaftNode.builder().stateMachine(new WorkQueue()).applicationLevels(1, 2);
+        var release = RaftNode.builder().stateMachine(new WorkQueue()).applicationLevels(1, 3);
         new QueueServer(Path.of(args[0]), Long.parseLong(args[1])).run(release, node -> {});
     }
 
     /** Serves until SIGTERM. It throws if the node fails, so that a supervisor can restart the process. */
     void run(RaftNode.Builder release, Consumer<RaftNode> onStart) throws IOException {
-        Tls tls = Tls.pem(path("certificate"), path("key"), path("authorities"));
-        HttpTransport transport =
-                HttpTransport.builder().listen(setting("listen.peers")).tls(tls).build();
+        Tls tls = Tls.pem(settings.path("certificate"), settings.path("key"), settings.path("authorities"));
+        HttpTransport transport = HttpTransport.builder()
+                .listen(settings.text("listen.peers"))
+                .tls(tls)
+                .build();
         try (RaftNode node = configure(release).transport(transport).build();
                 RaftMeterBinder meters = new RaftMeterBinder(node);
                 RaftEndpoint endpoint = RaftEndpoint.builder(node)
-                        .listen(setting("listen.clients"))
+                        .listen(settings.text("listen.clients"))
                         .tls(tls)
-                        .access(AccessControl.builder().file(path("access")).build())
+                        .access(AccessControl.builder()
+                                .file(settings.path("access"))
+                                .build())
                         .admin()
                         .links(transport::links)
                         .route(metrics(meters))
                         .start()) {
-            node.onLeadership(new Outbox(node, URI.create(setting("receiver"))));
+            node.onLeadership(new Outbox(node, URI.create(settings.text("receiver"))));
             node.start();
             Runtime.getRuntime().addShutdownHook(new Thread(node::close));
             onStart.accept(node);
@@ -69,18 +71,15 @@ final class QueueServer {
     }
 
     private RaftNode.Builder configure(RaftNode.Builder builder) {
-        for (String name : settings.stringPropertyNames()) {
-            if (name.startsWith("member.")) {
-                builder.member(Long.parseLong(name.substring("member.".length())), setting(name));
-            }
-        }
-        if (!settings.containsKey("member." + id)) {
+        Map<Long, String> members = settings.members();
+        members.forEach(builder::member);
+        if (!members.containsKey(id)) {
             builder.join();
         }
         return builder.cluster("queue")
                 .id(id)
                 .explicitBootstrap()
-                .storage(FileStorage.open(path("data")))
+                .storage(FileStorage.open(settings.path("data")))
                 .config(RaftConfig.builder()
                         .forwardProposals(true)
                         .transferOnClose(true)
@@ -97,17 +96,5 @@ final class QueueServer {
                 Right.READ,
                 request -> Response.of(
                         200, "text/plain; version=0.0.4", registry.scrape().getBytes(UTF_8)));
-    }
-
-    private Path path(String name) {
-        return Path.of(setting(name));
-    }
-
-    private String setting(String name) {
-        String value = settings.getProperty(name, "").strip();
-        if (value.isEmpty()) {
-            throw new IllegalArgumentException("the properties file lacks " + name);
-        }
-        return value;
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.raft.examples.queue.Jobs.Complete;
 import io.balsa.raft.examples.queue.Jobs.Delivered;
 import io.balsa.raft.examples.queue.Jobs.Job;
 import io.balsa.raft.examples.queue.Jobs.Reply;
+import io.balsa.raft.examples.queue.Jobs.Retry;
 import io.balsa.raft.examples.queue.Jobs.Rows;
 import io.balsa.raft.examples.queue.Jobs.Slot;
 import io.balsa.raft.examples.queue.Jobs.Submit;
@@ -16,28 +17,51 @@ import io.balsa.raft.jackson.JacksonCodec;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.StateTable;
 import io.balsa.raft.typed.TimedTypedStateMachine;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * The replicated queue. Each unfinished job is in {@code jobs}, and either in {@code ready} or, while it is delayed or claimed, in
- * {@code timers}. Application level 2 adds {@link Cancel}, and puts a job whose lease has ended at the front of the queue.
+ * The replicated queue. Each unfinished job is in {@code jobs}, and in one of {@code ready}, {@code parked} and, while it is delayed or
+ * claimed, {@code timers}.
+ *
+ * <p>Application level 2 adds {@link Cancel}, and puts a job whose lease has ended at the front of the queue. Level 3 numbers the jobs to
+ * keep their order, parks a job that has used up its attempts, and adds {@link Retry}.
  */
 final class WorkQueue extends TimedTypedStateMachine<Change, Reply, Table, Rows> {
 
+    /** Sorts the jobs. Many share one log time, so the number of the submission breaks ties. A job from below level 3 has no number. */
+    record Place(long time, Optional<Long> number, String id) implements Comparable<Place> {
+        private static final Comparator<Place> ORDER = Comparator.comparingLong(Place::time)
+                .thenComparingLong(place -> place.number().orElse(0L))
+                .thenComparing(Place::id);
+
+        @Override
+        public int compareTo(Place other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    private static final int MAX_ATTEMPTS = 5;
     private static final int MAX_JOBS = 100_000;
     private static final int MAX_PAYLOAD_CHARS = 1_000;
     private static final int BATCH_ROWS = 100;
     private static final Pattern ID = Pattern.compile("[\\w-]{1,64}");
     private static final Codec<Job> JOB = JacksonCodec.canonical(Job.class);
     private static final Codec<Slot> SLOT = JacksonCodec.canonical(Slot.class);
+    private static final Codec<Place> PLACE = JacksonCodec.canonical(Place.class);
 
     private final StateTable<String, Job> jobs = declareTable("jobs", Codec.utf8(), JOB);
-    private final StateTable<Slot, String> ready = declareTable("ready", SLOT, Codec.utf8());
-    private final StateTable<Slot, String> timers = declareTable("timers", SLOT, Codec.utf8());
+    private final StateTable<Place, String> ready = declareTable("ready", PLACE, Codec.utf8());
+    private final StateTable<Place, String> timers = declareTable("timers", PLACE, Codec.utf8());
+    private final StateTable<Place, String> parked = declareTable("parked", PLACE, Codec.utf8());
     private final StateTable<Slot, Job> outbox = declareTable("outbox", SLOT, JOB);
+    // The numbers are not in Job, because an older client cannot decode a reply with a new component.
+    private final StateTable<String, Long> numbers = declareTable("numbers", Codec.utf8(), Codec.int64());
+    private final StateTable<String, Long> counters = declareTable("counters", Codec.utf8(), Codec.int64());
 
     WorkQueue() {
         super(Jobs.PROTOCOL);
@@ -49,6 +73,9 @@ final class WorkQueue extends TimedTypedStateMachine<Change, Reply, Table, Rows>
         if (change instanceof Cancel cancel) {
             ApplicationLevel.require(2);
             checkId(cancel.id());
+        } else if (change instanceof Retry retry) {
+            ApplicationLevel.require(3);
+            checkId(retry.id());
         } else if (change instanceof Submit submit) {
             checkId(submit.id());
             checkThat(
@@ -69,21 +96,24 @@ final class WorkQueue extends TimedTypedStateMachine<Change, Reply, Table, Rows>
     protected Reply execute(Change change) {
         Optional<Job> job = Optional.empty();
         if (change instanceof Cancel cancel) {
-            job = jobs.get(cancel.id()).map(this::remove);
+            job = jobs.get(cancel.id()).map(this::finish);
+        } else if (change instanceof Retry retry) {
+            job = jobs.get(retry.id())
+                    .filter(held -> parked.contains(placeOf(held)))
+                    .map(held -> enqueue(remove(held).at(now())));
         } else if (change instanceof Submit submit) {
             if (!jobs.contains(submit.id()) && jobs.size() + outbox.size() < MAX_JOBS) {
-                job = Optional.of(add(new Job(submit.id(), submit.payload(), 0, now() + submit.delayMillis())));
+                job = Optional.of(enqueue(new Job(submit.id(), submit.payload(), 0, now() + submit.delayMillis())));
             }
         } else if (change instanceof Claim claim) {
             job = ready.range()
                     .first()
-                    .flatMap(row -> jobs.get(row.getKey().id()))
-                    .map(this::remove)
+                    .map(row -> remove(jobAt(row.getKey())))
                     .map(old -> add(new Job(old.id(), old.payload(), old.attempt() + 1, now() + claim.leaseMillis())));
         } else if (change instanceof Complete complete) {
             job = jobs.get(complete.id())
                     .filter(held -> held.attempt() == complete.attempt())
-                    .map(held -> remove(held).at(now()));
+                    .map(held -> finish(held).at(now()));
             job.ifPresent(done -> outbox.put(done.slot(), done));
         } else {
             ((Delivered) change).slots().forEach(outbox::remove);
@@ -99,10 +129,14 @@ final class WorkQueue extends TimedTypedStateMachine<Change, Reply, Table, Rows>
     @Override
     protected void expire() {
         for (int row = 0; row < BATCH_ROWS && nextDeadline() <= now(); row++) {
-            Job job = remove(
-                    jobs.get(timers.range().first().orElseThrow().getKey().id()).orElseThrow());
-            boolean goesFirst = job.attempt() > 0 && ApplicationLevel.current() >= 2;
-            add(goesFirst ? job.at(0) : job);
+            Job job = remove(jobAt(timers.range().first().orElseThrow().getKey()));
+            if (job.attempt() >= MAX_ATTEMPTS && ApplicationLevel.current() >= 3) {
+                jobs.put(job.id(), job);
+                parked.put(placeOf(job), "");
+            } else {
+                boolean goesFirst = job.attempt() > 0 && ApplicationLevel.current() >= 2;
+                add(goesFirst ? job.at(0) : job);
+            }
         }
     }
 
@@ -111,27 +145,51 @@ final class WorkQueue extends TimedTypedStateMachine<Change, Reply, Table, Rows>
         return switch (table) {
             case JOBS -> new Rows(jobs.size(), List.of());
             case READY -> new Rows(ready.size(), List.of());
-            case OUTBOX ->
-                new Rows(
-                        outbox.size(),
-                        outbox.range().stream()
-                                .limit(BATCH_ROWS)
-                                .map(Map.Entry::getValue)
-                                .toList());
+            case OUTBOX -> rows(outbox.size(), outbox.range().stream().map(Map.Entry::getValue));
+            case PARKED -> rows(parked.size(), parked.range().keys().map(this::jobAt));
         };
+    }
+
+    private static Rows rows(long count, Stream<Job> all) {
+        return new Rows(count, all.limit(BATCH_ROWS).toList());
+    }
+
+    private Job enqueue(Job job) {
+        if (ApplicationLevel.current() >= 3) {
+            long number = counters.get("submissions").orElse(0L) + 1;
+            counters.put("submissions", number);
+            numbers.put(job.id(), number);
+        }
+        return add(job);
+    }
+
+    private Job finish(Job job) {
+        remove(job);
+        numbers.remove(job.id());
+        return job;
     }
 
     private Job add(Job job) {
         jobs.put(job.id(), job);
-        (job.time() <= now() ? ready : timers).put(job.slot(), "");
+        (job.time() <= now() ? ready : timers).put(placeOf(job), "");
         return job;
     }
 
     private Job remove(Job job) {
+        Place place = placeOf(job);
         jobs.remove(job.id());
-        ready.remove(job.slot());
-        timers.remove(job.slot());
+        ready.remove(place);
+        timers.remove(place);
+        parked.remove(place);
         return job;
+    }
+
+    private Place placeOf(Job job) {
+        return new Place(job.time(), numbers.get(job.id()), job.id());
+    }
+
+    private Job jobAt(Place place) {
+        return jobs.get(place.id()).orElseThrow();
     }
 
     private static void checkId(String id) {

@@ -108,6 +108,7 @@ final class FirstWorkQueue extends TimedTypedStateMachine<FirstWorkQueue.Change,
         return switch (table) {
             case JOBS -> new Rows(jobs.size(), List.of());
             case READY -> new Rows(ready.size(), List.of());
+            case PARKED -> throw new IllegalArgumentException("the first release parks no job");
             case OUTBOX ->
                 new Rows(
                         outbox.size(),

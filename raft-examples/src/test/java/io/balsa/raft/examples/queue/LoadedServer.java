@@ -29,7 +29,7 @@ final class LoadedServer {
         int release = Integer.parseInt(args[2]);
         var builder = RaftNode.builder()
                 .stateMachine(release == 1 ? new FirstWorkQueue() : new WorkQueue())
-                .applicationLevels(1, release);
+                .applicationLevels(1, release == 1 ? 1 : 3);
         new QueueServer(Path.of(args[0]), Long.parseLong(args[1])).run(builder, node -> {
             node.snapshots().thresholds(SNAPSHOT_ENTRIES, 1 << 20, SNAPSHOT_ENTRIES / 4);
             Thread load = new Thread(() -> load(node));

@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.examples.queue.Jobs.Cancel;
 import io.balsa.raft.examples.queue.Jobs.Change;
+import io.balsa.raft.examples.queue.Jobs.Claim;
 import io.balsa.raft.examples.queue.Jobs.Job;
 import io.balsa.raft.examples.queue.Jobs.Reply;
 import io.balsa.raft.examples.queue.Jobs.Rows;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Takes three processes through the queue's second release under load, and then through a restore. Needs {@code balsa.jar}. */
+/** Takes three processes through the queue's second release under load, a restore and a parked job. Needs {@code balsa.jar}. */
 @Tag("soak")
 @Timeout(900)
 class QueueDrillTest {
@@ -91,6 +92,7 @@ class QueueDrillTest {
             servers.client("cancel unwanted").succeeded();
             await().atMost(Duration.ofMinutes(1)).until(() -> unfinished.get() == 0);
             assertThat(following).isNotDone();
+            parkAndRetry(queue);
         }
         assertThat(servers.metrics(1)).contains("raft_term");
         assertThat(servers.printed("Failed ")).isEmpty();
@@ -195,6 +197,22 @@ class QueueDrillTest {
 
         System.out.println("The outbox went on in term " + highestTerm + ", after term " + lostTerm + " was lost");
         assertThat(received).containsExactly("done", "waiting");
+        servers.operate("verify").succeeded();
+    }
+
+    private void parkAndRetry(TypedClient<Change, Reply, Table, Rows> queue) throws IOException {
+        servers.balsa("upgrade --application 3").succeeded();
+        servers.client("submit bad payload 0").succeeded();
+        for (int attempt = 1; attempt <= 5; attempt++) {
+            queue.await(Table.READY, rows -> rows.count() == 1).join();
+            queue.propose(new Claim(1)).join();
+        }
+        queue.await(Table.PARKED, rows -> rows.count() == 1).join();
+
+        assertThat(servers.client("parked").succeeded().out()).contains("1 parked", "id=bad");
+        servers.client("retry bad").succeeded();
+        assertThat(servers.client("retry bad").exitedWith(1).err()).contains("no parked job");
+        assertThat(QueueClient.workOnce(queue, job -> {})).map(Job::id).contains("bad");
         servers.operate("verify").succeeded();
     }
 

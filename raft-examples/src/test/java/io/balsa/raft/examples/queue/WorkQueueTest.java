@@ -12,6 +12,7 @@ import io.balsa.raft.examples.queue.Jobs.Claim;
 import io.balsa.raft.examples.queue.Jobs.Complete;
 import io.balsa.raft.examples.queue.Jobs.Job;
 import io.balsa.raft.examples.queue.Jobs.Reply;
+import io.balsa.raft.examples.queue.Jobs.Retry;
 import io.balsa.raft.examples.queue.Jobs.Rows;
 import io.balsa.raft.examples.queue.Jobs.Submit;
 import io.balsa.raft.examples.queue.Jobs.Table;
@@ -38,7 +39,7 @@ class WorkQueueTest {
 
     @RegisterExtension
     final RaftCluster<WorkQueue> cluster =
-            RaftCluster.of(1, WorkQueue::new).customize(node -> node.applicationLevels(1, 2));
+            RaftCluster.of(1, WorkQueue::new).customize(node -> node.applicationLevels(1, 3));
 
     private final TypedClient<Change, Reply, Table, Rows> queue = Jobs.PROTOCOL.client(cluster);
 
@@ -74,8 +75,15 @@ class WorkQueueTest {
         assertThat(run(new Claim(HOUR))).isEmpty();
     }
 
+    @Test
+    void retryNeedsTheThirdLevel() {
+        activate(2);
+
+        assertThatThrownBy(() -> run(new Retry("a"))).hasMessageContaining("balsa upgrade --application 3");
+    }
+
     @ParameterizedTest
-    @CsvSource({"1,b", "2,a"})
+    @CsvSource({"1,b", "2,a", "3,a"})
     void abandonedJobGoesFirstFromTheSecondLevel(int level, String next) {
         activate(level);
         run(new Submit("a", "", 0));
@@ -98,8 +106,9 @@ class WorkQueueTest {
                 "'Complete','id':'a','attempt':0",
                 "'Delivered','slots':[null]",
                 "'Delivered','slots':[{'time':0,'id':null}]",
-                "'Cancel','id':null");
-        activate(2);
+                "'Cancel','id':null",
+                "'Retry','id':null");
+        activate(3);
 
         for (String command : commands) {
             byte[] json = ("{'@type':" + command + "}").replace('\'', '"').getBytes(UTF_8);

@@ -1,0 +1,118 @@
+package io.balsa.raft.examples.queue;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.fixtures.CapturedLog;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The queue's properties file, as people save it. */
+class SettingsTest {
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void shippedFileDescribesThreeServers() throws IOException {
+        Settings settings = new Settings(Path.of("src/main/config/queue.properties"), 2);
+
+        assertThat(settings.path("data")).isEqualTo(Path.of("data/2"));
+        assertThat(settings.members()).containsOnlyKeys(1L, 2L, 3L).containsEntry(3L, "https://127.0.0.1:7003");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void byteOrderMarkHidesNoSetting(Charset charset) throws IOException {
+        Settings settings = read("\uFEFFmember.1=a:1\r\ndata=donn\u00e9es\r\n", charset);
+
+        assertThat(settings.members()).isEqualTo(Map.of(1L, "a:1"));
+        assertThat(settings.text("data")).isEqualTo("donn\u00e9es");
+    }
+
+    @Test
+    void commentMayHoldLatin1AndBackslashes() throws IOException {
+        Settings settings = read("# caf\u00e9\n  ! queue\\users\\\ndata=d\n", ISO_8859_1);
+
+        assertThat(settings.text("data")).isEqualTo("d");
+    }
+
+    @Test
+    void valueInLatin1IsNamed() {
+        assertThatThrownBy(() -> read("data=donn\u00e9es", ISO_8859_1).text("data"))
+                .hasMessageEndingWith("queue.properties: data is not in UTF-8; save the file as UTF-8");
+    }
+
+    @Test
+    void utf16WithoutAMarkIsNamed() {
+        assertThatThrownBy(() -> read("data=d", UTF_16LE)).hasMessageContaining("save it as UTF-8");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "queue\\data",
+                "queue\\users\\ada",
+                "data\\{id}",
+                "tls\\n1.pem",
+                "\\\\server\\share",
+                "data\\",
+                "data\\\n\nkey=k",
+                "data\\\n# a comment",
+                "data\\\r\nlisten.peers=a:1"
+            })
+    void windowsPathThatWouldBeMisreadIsNamed(String path) {
+        assertThatThrownBy(() -> read("# first\ndata=" + path, UTF_8))
+                .hasMessageContaining("line 2 has a single backslash; write / or \\\\ in a path: data=");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"queue\\\\users\\\\{id}", "queue\\\\users\\\\\\u0037", "queue\\\\us\\\n    ers\\\\7"})
+    void escapesAndContinuedLinesKeepTheirMeaning(String path) throws IOException {
+        assertThat(read("data=" + path, UTF_8).text("data")).isEqualTo("queue\\users\\7");
+    }
+
+    @Test
+    void fileThatJavaHasStoredIsRead() throws IOException {
+        Properties properties = new Properties();
+        properties.setProperty("receiver", "http://a:1/?b=c#d!\\");
+        StringWriter stored = new StringWriter();
+        properties.store(stored, "a comment");
+
+        assertThat(read(stored.toString(), UTF_8).text("receiver")).isEqualTo("http://a:1/?b=c#d!\\");
+    }
+
+    @Test
+    void commentAfterAValueStaysInTheValueWithAWarning() throws IOException {
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
+            assertThat(read("data=disk #2", UTF_8).text("data")).isEqualTo("disk #2");
+            assertThat(log.containing("a comment needs a line of its own")).hasSize(1);
+        }
+    }
+
+    @Test
+    void otherMistakesAreNamed() throws IOException {
+        Settings settings = read("data=\"my data\"\nkey= \nmember.one=a:1", UTF_8);
+
+        assertThatThrownBy(() -> settings.path("data")).hasMessageContaining("data is in quotes");
+        assertThatThrownBy(() -> settings.path("key")).hasMessageContaining("lacks key");
+        assertThatThrownBy(settings::members).hasMessageContaining("member.one must end with a server's id");
+        assertThatThrownBy(() -> read("", UTF_8)).hasMessageContaining("the file is empty");
+    }
+
+    private Settings read(String text, Charset charset) throws IOException {
+        return new Settings(Files.writeString(directory.resolve("queue.properties"), text, charset), 7);
+    }
+}
