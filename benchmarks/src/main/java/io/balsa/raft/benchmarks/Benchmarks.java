@@ -11,6 +11,7 @@ import io.balsa.raft.benchmarks.cluster.KvStoreCommand;
 import io.balsa.raft.benchmarks.cluster.LargeCommand;
 import io.balsa.raft.benchmarks.cluster.OpenLoopCommand;
 import io.balsa.raft.benchmarks.cluster.OverloadCommand;
+import io.balsa.raft.benchmarks.cluster.QueriesCommand;
 import io.balsa.raft.benchmarks.cluster.ReadsCommand;
 import io.balsa.raft.benchmarks.cluster.RemoteCommand;
 import io.balsa.raft.benchmarks.cluster.RestartCommand;
@@ -48,6 +49,7 @@ import picocli.CommandLine.Spec;
             OpenLoopCommand.class,
             OverloadCommand.class,
             ServiceCommand.class,
+            QueriesCommand.class,
             ReadsCommand.class,
             RemoteCommand.class,
             CoordinationCommand.class,

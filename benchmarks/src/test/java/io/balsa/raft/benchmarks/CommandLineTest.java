@@ -52,6 +52,7 @@ final class CommandLineTest {
                 "cluster --load poisson:500,leader-reads:500,follower-reads:500",
                 "overload --subjects sqlite,rocksdb,session --parts twice-capacity,bulk-load",
                 "service --subjects state,table,protobuf --rows 1000,1_000_000 --load bytes,typed-all --parts rates,restore",
+                "queries --stores table,sqlite,rocksdb --load scans,slow-commands,short-queries --rows 1000",
                 "snapshot --state-mib 160 --rate 50",
                 "failover --signal kill,stop",
                 "stalled --concurrency 64",

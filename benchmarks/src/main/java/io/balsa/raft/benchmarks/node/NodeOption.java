@@ -14,6 +14,14 @@ public enum NodeOption {
     ORDERS_IN_TABLE,
     /** Nodes run the order service with a table, in Protobuf instead of JSON. */
     ORDERS_IN_PROTOBUF,
+    /** The order service has a slow query, and its rows in a table unless one of the next two options is set. */
+    SCANS,
+    /** The rows of {@link #SCANS} are in SQLite. */
+    ORDERS_IN_SQLITE,
+    /** The rows of {@link #SCANS} are in RocksDB. */
+    ORDERS_IN_ROCKSDB,
+    /** The queries of {@link #SCANS} run on views. */
+    VIEWS,
     /** Each command stores a large row in SQLite. */
     SQLITE_ROWS,
     /** Each command stores a large row in RocksDB. */

@@ -119,6 +119,10 @@ public final class NodeProcess {
         if (options.contains(NodeOption.COORDINATION)) {
             return new CoordinationServer(setup);
         }
+        Path database = dir.resolveSibling(dir.getFileName() + ".db");
+        if (options.contains(NodeOption.SCANS)) {
+            return new QueryServer(setup, database);
+        }
         if (options.contains(NodeOption.ORDERS_IN_STATE)) {
             return new OrderServer(setup, OrderMachine.withState());
         }
@@ -128,7 +132,6 @@ public final class NodeProcess {
         if (options.contains(NodeOption.ORDERS_IN_PROTOBUF)) {
             return new OrderServer(setup, OrderMachine.withProtobuf());
         }
-        Path database = dir.resolveSibling(dir.getFileName() + ".db");
         if (options.contains(NodeOption.SQLITE_ROWS)) {
             return new RaftServer(setup, defaults -> defaults.stateMachine(LargeRows.inSqlite(database)));
         }

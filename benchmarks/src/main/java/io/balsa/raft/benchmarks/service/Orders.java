@@ -8,6 +8,8 @@ import io.balsa.raft.typed.TypedStateMachine;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import tools.jackson.core.type.TypeReference;
 
 /** A typed state machine of orders with two lines each, in JSON. Its subclasses differ in where they keep the orders. */
@@ -36,8 +38,16 @@ abstract class Orders extends TypedStateMachine<Orders.Change, Boolean, Long, Or
 
     record Put(Order order) implements Change {}
 
+    /** Like {@link Put}, but first holds the apply thread for 50 ms. It waits, because three spinning nodes could take all cores. */
+    record SlowPut(Order order) implements Change {}
+
     /** Creates the orders from {@code from} up to, but not including, {@code to}. */
     record Fill(long from, long to) implements Change {}
+
+    /** Where a state machine keeps an order. */
+    interface Store<E extends Exception> {
+        void put(Order order) throws E;
+    }
 
     Orders() {
         super(PROTOCOL);
@@ -45,12 +55,22 @@ abstract class Orders extends TypedStateMachine<Orders.Change, Boolean, Long, Or
 
     @Override
     protected final Boolean execute(Change change) {
+        return carryOut(change, this::store);
+    }
+
+    static <E extends Exception> boolean carryOut(Change change, Store<E> store) throws E {
         if (change instanceof Fill fill) {
             for (long id = fill.from(); id < fill.to(); id++) {
-                store(Order.of(id));
+                store.put(Order.of(id));
             }
+        } else if (change instanceof SlowPut slow) {
+            long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(50);
+            for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
+                LockSupport.parkNanos(left);
+            }
+            store.put(slow.order());
         } else {
-            store(((Put) change).order());
+            store.put(((Put) change).order());
         }
         return true;
     }
