@@ -219,7 +219,7 @@ public final class RaftEndpoint implements AutoCloseable {
             return this;
         }
 
-        /** Answers queries with this function instead of {@link RaftNode#query}. */
+        /** Answers queries with this function instead of {@link RaftNode#query}. It runs on the apply thread, never on a view. */
         public Builder queries(GroupQueries handler) {
             queries = Optional.of(handler);
             return this;

@@ -11,6 +11,7 @@ import io.balsa.raft.typed.TypedStateMachine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,17 +45,67 @@ class TableStarterTest {
         }
     }
 
-    @Test
-    void beanThatSpringConstructsRestoresItsTable(@TempDir Path directory) {
-        ApplicationContextRunner application = new ApplicationContextRunner()
+    /** Its query waits for the test, and then counts the rows. */
+    static final class SlowCount extends TypedStateMachine<String, Long, String, Long> {
+        private final StateTable<String, Long> pages = declareTable("pages", Codec.utf8(), Codec.int64());
+        private final CompletableFuture<Void> began = new CompletableFuture<>();
+        private final CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+
+        SlowCount() {
+            super(PROTOCOL);
+        }
+
+        @Override
+        protected boolean readsConcurrently() {
+            return true;
+        }
+
+        @Override
+        protected Long execute(String page) {
+            pages.put(page, 1L);
+            return pages.size();
+        }
+
+        @Override
+        protected Long read(String unused) {
+            began.complete(null);
+            mayEnd.join();
+            return pages.size();
+        }
+    }
+
+    private static ApplicationContextRunner application(Class<?> machine, Path directory) {
+        return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(RaftNodeAutoConfiguration.class))
-                .withBean(Visits.class)
+                .withBean(machine)
                 .withPropertyValues(
                         "balsa.cluster=test",
                         "balsa.node.id=1",
                         "balsa.node.data=" + directory,
                         "balsa.node.members.1=127.0.0.1:7001",
                         "balsa.peers.listen=127.0.0.1:0");
+    }
+
+    @Test
+    void queryOfABeanThatReadsConcurrentlyDelaysNoCommand(@TempDir Path directory) {
+        application(SlowCount.class, directory).run(context -> {
+            RaftNode node = context.getBean(RaftNode.class);
+            SlowCount machine = context.getBean(SlowCount.class);
+            await().until(() -> node.health().ready());
+            CompletableFuture<Long> query = PROTOCOL.client(node).read("");
+            machine.began.get();
+
+            long rows = PROTOCOL.client(node).propose("home").get();
+            machine.mayEnd.complete(null);
+
+            assertThat(rows).isOne();
+            assertThat(query.get()).isZero();
+        });
+    }
+
+    @Test
+    void beanThatSpringConstructsRestoresItsTable(@TempDir Path directory) {
+        ApplicationContextRunner application = application(Visits.class, directory);
         List<Long> counts = new ArrayList<>();
 
         for (int start = 0; start < 2; start++) {

@@ -56,6 +56,7 @@ class TablesGuideTest {
     @Test
     void guideShowsOnlyCompiledCode() {
         String compiled = Page.words(Page.source("test", "tutorial/Orders.java")
+                + Page.source("test", "tutorial/Revenue.java")
                 + Page.source("test", "tutorial/FileSizes.java")
                 + Page.source("test", "tutorial/FileSizesTest.java")
                 + Page.source("test", "tutorial/MigratingStock.java")
@@ -146,6 +147,23 @@ class TablesGuideTest {
                 assertThat(ready(host.group(group)).read(0L).join().orders())
                         .isEqualTo(Map.of(1L, new Order("ada", group)));
             }
+        }
+    }
+
+    @Test
+    void concurrentScansSeeEveryOrderThatWasAcknowledged() {
+        try (RaftHost host = startHost(Revenue::new)) {
+            host.create(1, List.of(Member.of(1, ADDRESS))).join();
+            await().until(() -> host.group(1).health().ready());
+            var client = Revenue.PROTOCOL.client(host.group(1));
+
+            var surplus = IntStream.range(0, 200)
+                    .mapToObj(i -> client.propose(ORDER)
+                            .thenCompose(id -> client.read("ada").thenApply(total -> total - id * ORDER.cents())))
+                    .toList();
+
+            assertThat(surplus).allSatisfy(cents -> assertThat(cents.join()).isNotNegative());
+            assertThat(client.read("ada").join()).isEqualTo(200 * ORDER.cents());
         }
     }
 

@@ -14,8 +14,11 @@ import io.balsa.raft.rocksdb.RocksStateMachine;
 import io.balsa.raft.sqlite.SqliteCommands;
 import io.balsa.raft.sqlite.SqliteImport;
 import io.balsa.raft.sqlite.SqliteMigration;
+import io.balsa.raft.sqlite.SqliteService;
 import io.balsa.raft.sqlite.SqliteStateMachine;
 import io.balsa.raft.testkit.junit.RaftCluster;
+import io.balsa.raft.typed.Codec;
+import io.balsa.raft.typed.Protocol;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the opening examples of the guides to SQLite, RocksDB and imports. */
+/** Runs the opening examples of the guides to SQLite, RocksDB and imports, and the example of slow queries. */
 class DatabaseGuidesTest {
 
     private static final Path THIS = Path.of("src/test/java/io/balsa/raft/ledger/DatabaseGuidesTest.java");
@@ -88,6 +91,53 @@ class DatabaseGuidesTest {
         }
     }
 
+    static final class CustomerSearch extends SqliteService<String, Long, String, Long> {
+        static final Protocol<String, Long, String, Long> PROTOCOL =
+                new Protocol<>(Codec.utf8(), Codec.int64(), Codec.utf8(), Codec.int64());
+
+        CustomerSearch() {
+            super(PROTOCOL);
+        }
+
+        @Override
+        public void initialize(Connection db) throws SQLException {
+            new Customers().initialize(db);
+        }
+
+        @Override
+        protected Long execute(Connection db, String name) throws SQLException {
+            try (PreparedStatement insert = db.prepareStatement("INSERT INTO customers (name) VALUES (?)")) {
+                insert.setString(1, name);
+                return insert.executeLargeUpdate();
+            }
+        }
+
+        @Override
+        protected boolean readsConcurrently() {
+            return true;
+        }
+
+        @Override
+        protected Long read(Connection db, String part) throws SQLException {
+            try (PreparedStatement count = db.prepareStatement("SELECT count(*) FROM customers WHERE instr(name, ?)")) {
+                count.setString(1, part);
+                return count.executeQuery().getLong(1);
+            }
+        }
+    }
+
+    @Test
+    void slowQueriesShowCompiledCode() throws IOException {
+        String source = Files.readString(THIS);
+        String section = Files.readString(Path.of("../../docs/guides/databases.md"))
+                .split("## Slow queries", 2)[1]
+                .split("\n## ", 2)[0];
+
+        assertThat(JAVA_BLOCK.matcher(section).results())
+                .isNotEmpty()
+                .allSatisfy(block -> assertThat(source).containsIgnoringWhitespaces(block.group(1)));
+    }
+
     @ParameterizedTest
     @CsvSource({"sqlite, 3", "rocksdb, 2", "import, 1"})
     void guideStartsWithCompiledCode(String guide, int blocks) throws IOException {
@@ -130,6 +180,24 @@ class DatabaseGuidesTest {
             cluster.propose(ANN).join();
 
             assertThatThrownBy(cluster.propose(ANN)::join).cause().hasCauseInstanceOf(CommandFailedException.class);
+        }
+    }
+
+    @Nested
+    class WithConcurrentQueries {
+
+        @RegisterExtension
+        final RaftCluster<StateMachine> cluster =
+                RaftCluster.of(1, () -> new CustomerSearch().stateMachine(home.resolve("search.db")));
+
+        @Test
+        void searchCountsTheMatchingNames() {
+            var client = CustomerSearch.PROTOCOL.client(cluster);
+            client.propose("ann").join();
+            client.propose("bob").join();
+            client.propose("joanna").join();
+
+            assertThat(client.read("ann").join()).isEqualTo(2);
         }
     }
 
