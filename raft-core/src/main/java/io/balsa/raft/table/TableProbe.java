@@ -21,6 +21,9 @@ public final class TableProbe {
         default boolean mixesBuilds() {
             return false;
         }
+
+        /** Gets each encoded query that the state machine evaluates without a view, also one that a test passes to it directly. */
+        default void queried(byte[] query) {}
     }
 
     private static final ThreadLocal<@Nullable Listener> CURRENT = new ThreadLocal<>();

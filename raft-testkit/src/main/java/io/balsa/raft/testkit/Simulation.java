@@ -156,6 +156,10 @@ public final class Simulation<M extends StateMachine> {
      * queries as linearizable and local reads, and results are compared with a replay on a new state machine. By
      * default only the freshness of reads is checked.
      *
+     * <p>If the state machine {@linkplain io.balsa.raft.QueryHandler#captureView has views}, its encoded queries also run on views that lag
+     * by several commands. Those are the queries of the {@link #clients}, and the bytes that these functions pass to the {@code query} method
+     * of a {@code TypedStateMachine}.
+     *
      * @param queries gets a random source, as for {@link #commands}; returns a read-only function. That function runs
      *     on two state machines, so it must not draw random values. Its result needs {@code equals} and must not be a
      *     live view of the state. An exception ends the run and is reported

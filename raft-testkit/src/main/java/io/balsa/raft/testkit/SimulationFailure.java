@@ -39,7 +39,7 @@ public record SimulationFailure(
          * writing or restoring a snapshot threw.
          */
         SNAPSHOT,
-        /** A query's result differs from that of a replay on a new state machine. */
+        /** A query's result differs from that of a replay on a new state machine, or a view shows what it must not. */
         READ,
         /**
          * On every replica, a command, a new level or the passing of time made the state machine throw or return null. This kind also

@@ -44,6 +44,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     private final Optional<BiConsumer<String, String>> trace;
     private final MachineFactory<M> machines;
     private final Resources resources = new Resources();
+    private final SeenQueries seenQueries = new SeenQueries();
     private final Ledger ledger;
     private final AppliedCommands appliedCommands = new AppliedCommands();
     private final Diagnoser<M> diagnoser;
@@ -65,7 +66,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         this.application = application;
         this.maxCommandBytes = maxCommandBytes;
         this.trace = trace;
-        machines = new MachineFactory<>(application, resources);
+        machines = new MachineFactory<>(application, resources, seenQueries);
         ledger = new Ledger(application::format);
         diagnoser = new Diagnoser<>(application, machines, appliedCommands);
         deadlines = new Deadlines(diagnoser);
@@ -174,6 +175,11 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                 fail(() -> fault);
                 return deadlines.firstAt(machine.position()); // so that the mismatch causes no further failures
             }
+        }
+
+        @Override
+        public void onQuery(byte[] query) {
+            seenQueries.add(query);
         }
 
         @Override
@@ -408,6 +414,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
             }
             next = checkReplayed(replayed, entry.position(), next);
         }
+        new LaggingViews<>(machines, diagnoser, appliedCommands.all(), seenQueries.all()).check(replayed);
     }
 
     /** Compares the replay with what the run saw at this position. Returns the number of the next unchecked read. */

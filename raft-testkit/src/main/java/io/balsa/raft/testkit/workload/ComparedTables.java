@@ -21,8 +21,10 @@ final class ComparedTables implements TableProbe.Listener {
     private final List<Owner> owners = new ArrayList<>();
     private final Map<String, Iterable<Map.Entry<Comparable<?>, byte[]>>> declared = new TreeMap<>();
     private final boolean mixesBuilds;
+    private final SeenQueries queries;
 
-    ComparedTables(Application<?> application) {
+    ComparedTables(Application<?> application, SeenQueries queries) {
+        this.queries = queries;
         mixesBuilds = application.upgrade().isPresent();
     }
 
@@ -40,6 +42,11 @@ final class ComparedTables implements TableProbe.Listener {
     @Override
     public boolean mixesBuilds() {
         return mixesBuilds;
+    }
+
+    @Override
+    public void queried(byte[] query) {
+        queries.add(query);
     }
 
     @Override

@@ -17,10 +17,10 @@ final class MachineFactory<M extends StateMachine> {
     private final List<WeakReference<StateMachine>> created = new ArrayList<>();
     private final ComparedTables tables;
 
-    MachineFactory(Application<M> application, Resources resources) {
+    MachineFactory(Application<M> application, Resources resources, SeenQueries queries) {
         this.resources = resources;
         this.application = application;
-        tables = new ComparedTables(application);
+        tables = new ComparedTables(application, queries);
     }
 
     /**

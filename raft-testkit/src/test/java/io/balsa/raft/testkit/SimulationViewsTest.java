@@ -1,0 +1,188 @@
+package io.balsa.raft.testkit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.QueryHandler;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.testkit.SimulationFailure.Kind;
+import io.balsa.raft.typed.Codec;
+import io.balsa.raft.typed.Protocol;
+import io.balsa.raft.typed.StateTable;
+import io.balsa.raft.typed.TypedStateMachine;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("SimulationViewsTest: A simulation with views")
+class SimulationViewsTest {
+
+    private static final Codec<Long> LONG = Codec.int64();
+
+    /** Adds a row for each command. */
+    private static class Rows extends TypedStateMachine<Long, Long, Long, Long> {
+        final StateTable<Long, Long> rows = declareTable("rows", LONG, LONG);
+        final State<Long> last = state(0L, LONG);
+        final ToLongFunction<Rows> query;
+        long count; // equals the number of rows once a command has run
+
+        Rows(ToLongFunction<Rows> query) {
+            super(new Protocol<>(LONG, LONG, LONG, LONG));
+            this.query = query;
+        }
+
+        @Override
+        protected boolean readsConcurrently() {
+            return true;
+        }
+
+        @Override
+        protected Long execute(Long value) {
+            rows.put(rows.size(), last.set(value));
+            count = rows.size();
+            return count;
+        }
+
+        @Override
+        protected Long read(Long unused) {
+            return query.applyAsLong(this);
+        }
+    }
+
+    /** Counts its commands, and has no snapshots. */
+    private static final class Counter implements StateMachine, QueryHandler {
+        private final Function<Counter, QueryHandler> views;
+        private volatile long count;
+
+        Counter(Function<Counter, QueryHandler> views) {
+            this.views = views;
+        }
+
+        @Override
+        public byte[] apply(Command command) {
+            return LONG.encode(count = count + 1);
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            return answer(count, count);
+        }
+
+        static byte[] answer(long one, long other) {
+            return (one + " and " + other).getBytes(UTF_8);
+        }
+
+        @Override
+        public Optional<QueryHandler> captureView() {
+            return Optional.of(views.apply(this));
+        }
+    }
+
+    private static <M extends StateMachine> Simulation<M> simulation(Supplier<M> machines) {
+        return Simulation.of(machines)
+                .commands(random -> LONG.encode(random.nextLong(100)))
+                .servers(1)
+                .seeds(1, 1);
+    }
+
+    /** The queries come from a client, so their results are compared with nothing but those on views. */
+    private static <M extends StateMachine> Simulation<M> withClient(Supplier<M> machines) {
+        return simulation(machines).clients(run -> {
+            ClientProcess process = run.startProcess();
+            for (long second = 1; second <= 10; second++) {
+                byte[] query = LONG.encode(second);
+                process.schedule(Duration.ofSeconds(second), () -> {
+                    var unused = process.read(ReadPolicy.LOCAL, query);
+                });
+            }
+        });
+    }
+
+    private static Simulation<Rows> withQueries(Supplier<Rows> machines) {
+        return simulation(machines).queries(random -> machine -> machine.query(LONG.encode(0L)));
+    }
+
+    private static String failureOf(Simulation<?> simulation) {
+        SimulationReport report = simulation.run();
+        assertThat(report.failures()).extracting(SimulationFailure::kind).containsExactly(Kind.READ);
+        return report.failures().get(0).message();
+    }
+
+    @Test
+    void findsAQueryThatReadsAField() {
+        assertThat(failureOf(withClient(() -> new Rows(machine -> machine.count))))
+                .contains("on a view", "such as a field", "keep that value in a table");
+    }
+
+    @Test
+    void findsTheDeclaredStateInAQueryThatTheTestCallsDirectly() {
+        assertThat(failureOf(withQueries(() -> new Rows(machine -> machine.last.get()))))
+                .contains("a concurrent query cannot read the declared state");
+    }
+
+    @Test
+    void passesAQueryThatReadsOnlyTables() {
+        withQueries(() -> new Rows(machine -> machine.rows.size())).run().assertPassed();
+    }
+
+    @Tag("long")
+    @Test
+    void passesAQueryThatReadsAFieldWithoutTheOptIn() {
+        withClient(() -> new Rows(machine -> machine.count) {
+                    @Override
+                    protected boolean readsConcurrently() {
+                        return false;
+                    }
+                })
+                .run()
+                .assertPassed();
+    }
+
+    @Test
+    void passesAViewThatShowsALaterState() {
+        withClient(() -> new Counter(machine -> machine)).run().assertPassed();
+    }
+
+    @Tag("long")
+    @Test
+    void findsAViewThatMixesTwoStates() {
+        Function<Counter, QueryHandler> halfCaptured = machine -> {
+            long captured = machine.count;
+            return query -> Counter.answer(captured, machine.count);
+        };
+
+        assertThat(failureOf(withClient(() -> new Counter(halfCaptured))))
+                .contains("let captureView() capture all that queries read");
+    }
+
+    @Tag("long")
+    @Test
+    void passesRandomQueries() {
+        SplittableRandom random = new SplittableRandom(1);
+
+        for (int oneIn : new int[] {2, 100}) {
+            withClient(() -> new Rows(machine -> random.nextInt(oneIn) == 0 ? -1 : machine.rows.size()))
+                    .run()
+                    .assertPassed();
+        }
+    }
+
+    /** The clock is so slow that many queries in a row see the same time. */
+    @Test
+    void passesAQueryThatReadsAClock() {
+        AtomicLong ticks = new AtomicLong();
+
+        withClient(() -> new Rows(machine -> machine.rows.size() + ticks.incrementAndGet() / 150))
+                .run()
+                .assertPassed();
+    }
+}
