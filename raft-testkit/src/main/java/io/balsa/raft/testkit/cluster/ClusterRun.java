@@ -76,6 +76,7 @@ public final class ClusterRun {
     private boolean serverIsBlocked;
     private boolean checksClients = true;
     private Optional<Watchers> watchers = Optional.empty();
+    private Optional<Readers> readers = Optional.empty();
 
     /** The run of the plan drawn from this seed. */
     public ClusterRun(long seed) {
@@ -224,6 +225,8 @@ public final class ClusterRun {
     /** Runs the checks that need the whole cluster, once it has recovered from the faults. */
     void checkRecovered() {
         recovered = true;
+        readers.ifPresent(
+                own -> own.requireCompleted(LivenessPhase.BOUND_IN_TIMEOUTS * plan.electionTimeoutMaxNanos()));
         userClients.ifPresent(UserClients::finish);
         oversized.ifPresent(OversizedCommands::requireService);
         if (plan.has(Trait.TIMED)) {
@@ -386,8 +389,20 @@ public final class ClusterRun {
         }
     }
 
+    private void startReaders(RegisterWorkload registers) {
+        registers.checkReadsWith(oracle);
+        if (plan.config().leaseReads() || plan.has(Trait.VIEWS)) {
+            readers = Optional.of(new Readers(this, registers));
+            observer.connect(readers.get());
+            readers.get().readPeriodically();
+        }
+    }
+
     private void runChaosPhase() {
         startChaosPhase();
+        if (workload instanceof RegisterWorkload registers) {
+            startReaders(registers);
+        }
         long end = plan.timing().chaosNanos();
         if (plan.timing().quietTail()) { // the clients pause for the last third of the chaos phase
             advance(end * 2 / 3);
@@ -401,6 +416,7 @@ public final class ClusterRun {
         }
         nemesis.end();
         operator.end();
+        readers.ifPresent(Readers::endFaults);
     }
 
     /** Advances time in a run with only mild faults, during which commits may pause only briefly (L6). */
@@ -500,6 +516,10 @@ public final class ClusterRun {
 
     Optional<Watchers> watchers() {
         return watchers;
+    }
+
+    Optional<Readers> readers() {
+        return readers;
     }
 
     Overload overload() {

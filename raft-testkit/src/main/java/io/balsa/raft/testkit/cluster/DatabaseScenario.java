@@ -183,7 +183,13 @@ final class DatabaseScenario {
         UnaryOperator<StateMachine> durable = journal -> {
             SimulatedDatabase.Connection connection = replica.database.connect(journal, step -> beforeCommit.run());
             return new MachineAdapter(
-                            journal, commands -> {}, () -> {}, Optional.of(connection), Optional.empty(), coverage)
+                            journal,
+                            commands -> {},
+                            () -> {},
+                            Optional.of(connection),
+                            Optional.empty(),
+                            Optional.empty(),
+                            coverage)
                     .batched();
         };
         cluster.server(replica.store.id()).wrapMachines(durable);

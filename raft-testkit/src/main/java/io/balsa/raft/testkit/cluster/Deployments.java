@@ -6,6 +6,7 @@ import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Trait;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -100,6 +101,9 @@ final class Deployments {
         }
         SimulatedServer victim = members.get(draws.nextInt(members.size()));
         victim.build().orElseThrow().divergeAfter(run.oracle().committed());
+        run.readers()
+                .ifPresent(readers ->
+                        readUntilQuarantined(readers, victim, run.world().nowNanos() + boundNanos));
         var unused = succeeds(node -> {
             byte[] command = (Build.VERSIONED + "last").getBytes(StandardCharsets.UTF_8);
             run.workload().ledger().propose(command);
@@ -113,6 +117,18 @@ final class Deployments {
             throw new Violation("B2", "no node reports that " + victim + " has diverged after the deployments");
         }
         run.coverage().count(Counter.DIVERGENCES_AFTER_DEPLOYMENTS);
+        if (run.plan().has(Trait.VIEWS)) {
+            run.advance(MAX_GAP_NANOS); // the victim's queries end
+        }
+    }
+
+    /** Keeps slow queries running on the victim, so that its quarantine overtakes one. */
+    private void readUntilQuarantined(Readers readers, SimulatedServer victim, long untilNanos) {
+        if (run.world().nowNanos() < untilNanos
+                && victim.node().filter(Deployments::reportsDifference).isEmpty()) {
+            readers.beforeStateChange(victim);
+            run.world().in(MAX_GAP_NANOS / 10, () -> readUntilQuarantined(readers, victim, untilNanos));
+        }
     }
 
     private boolean succeeds(Function<RaftNode, CompletableFuture<?>> request) {

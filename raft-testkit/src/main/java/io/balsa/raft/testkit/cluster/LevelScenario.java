@@ -41,11 +41,12 @@ final class LevelScenario {
         draws = Draws.stream(plan.seed(), "new commands");
     }
 
-    /** Whether a sweep runs this scenario after the plan. Databases have the most ways to load a level, and overloaded runs are slow. */
+    /** Whether a sweep runs this scenario after the plan. Databases and views have the most ways to get a level. Overloaded runs are slow. */
     static boolean follows(Plan plan) {
         return !plan.has(Trait.SELF_MANAGED)
                 && !plan.has(Trait.OVERLOAD)
-                && Draws.stream(plan.seed(), "level scenario").chance(plan.has(Trait.DURABLE) ? 0.15 : 0.05);
+                && Draws.stream(plan.seed(), "level scenario")
+                        .chance(plan.has(Trait.DURABLE) || plan.has(Trait.VIEWS) ? 0.15 : 0.05);
     }
 
     void run() {
@@ -60,6 +61,7 @@ final class LevelScenario {
         run.run(run::runPhases).violation().ifPresent(found -> {
             throw found;
         });
+        coverage.count(Counter.LEVEL_CHANGES_DURING_QUERIES, run.coverage().of(Counter.LEVEL_CHANGES_DURING_QUERIES));
     }
 
     private static boolean isUpgraded(SimulatedServer server) {

@@ -62,6 +62,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
     private @Nullable Nemesis nemesis;
     private @Nullable Operator operator;
     private Optional<PolicyRules> policyRules = Optional.empty();
+    private Optional<Readers> readers = Optional.empty();
     private boolean checking = true;
 
     RunObserver(
@@ -100,6 +101,10 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         policyRules = Optional.of(cluster.rules);
         nemesis().connect(cluster);
         operator().connect(cluster);
+    }
+
+    void connect(Readers runReaders) {
+        readers = Optional.of(runReaders);
     }
 
     /** Hides the servers from the oracle, the tracker and the counters from now on. */
@@ -200,6 +205,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
 
     void onDatabaseCorrupt(SimulatedServer server) {
         oracle.onDatabaseCorrupt(server.id());
+        readers.ifPresent(own -> own.beforeStateChange(server));
     }
 
     ServerSupervisor supervisor() {
@@ -323,6 +329,21 @@ final class RunObserver implements SimulatedNetwork.Watcher {
             oracle.onStep(server.id(), core, input);
             counters.onStep(server.id(), core, input);
             oversize.onStep(input, server.isDiskFull());
+            if (input instanceof Input.ReadRequested) {
+                readers.ifPresent(own -> own.onCoreRead(server));
+            }
+        }
+
+        @Override
+        public void onSent(Message message) {
+            if (readers.isPresent() && readers.get().onSent(server, message)) {
+                oracle.onPausedInCycle(server.id(), server.nanoTime());
+            }
+        }
+
+        @Override
+        public void onDispatched(Ready ready) {
+            readers.ifPresent(own -> own.onDispatched(server));
         }
 
         @Override
@@ -370,6 +391,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
                 }
             }
             counters.onReady(server.id(), ready);
+            readers.ifPresent(own -> own.onReady(server, ready));
         }
 
         @Override
@@ -414,6 +436,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         @Override
         public void onAllApplied(EntryRun run, long first, long last) {
             server.database().beforeCompletingFutures();
+            readers.ifPresent(own -> own.onApplied(server));
         }
 
         @Override
@@ -457,6 +480,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
             world.addToHash(snapshot.index());
             world.log(server, () -> "has received a " + snapshot);
             oracle.onSnapshotReceived(server.id(), snapshot);
+            readers.ifPresent(own -> own.beforeStateChange(server));
             counters.onSnapshotPublished(server.id(), snapshot);
         }
 

@@ -39,6 +39,7 @@ import io.balsa.raft.testkit.world.ServerDisk;
 import io.balsa.raft.testkit.world.SimulatedCheckpoints;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.SimulatedProcess;
+import io.balsa.raft.testkit.world.SimulatedViews;
 import io.balsa.raft.testkit.world.Witnesses;
 import io.balsa.raft.testkit.world.World;
 import io.balsa.raft.testkit.world.WorldScheduler;
@@ -119,6 +120,7 @@ final class SimulatedServer extends SimulatedProcess {
     private Optional<LevelTracker> levelTracker = Optional.empty();
     private Optional<Build> build = Optional.empty();
     private LogPosition newestSnapshot = LogPosition.ZERO;
+    private long consensusBlockedUntilNanos;
     private long stallNanos;
     private long syncStallNanos;
     private long stalledUntilNanos;
@@ -150,6 +152,9 @@ final class SimulatedServer extends SimulatedProcess {
                 ? setup.plan.initialMembership()
                 : joinContactsAmong(setup.plan.initialMembership());
         database = new ServerDatabase(this, setup);
+        if (setup.plan.has(Trait.VIEWS)) {
+            useQueryThreads(Draws.stream(setup.plan.seed(), "query threads of " + id));
+        }
     }
 
     /** Other servers start with members to contact. All self-managed servers start with the same settings. */
@@ -361,9 +366,9 @@ final class SimulatedServer extends SimulatedProcess {
         return node().map(running -> running.status().term()).orElse(0L);
     }
 
-    /** Whether its process has been paused at any point since this time. */
+    /** Whether its process or its consensus thread has been paused at any point since this time. */
     boolean hasPausedSince(long nanos) {
-        return pausedUntilNanos() > nanos;
+        return pausedUntilNanos() > nanos || consensusBlockedUntilNanos > nanos;
     }
 
     /** The state machine of the current incarnation. */
@@ -543,6 +548,7 @@ final class SimulatedServer extends SimulatedProcess {
                 () -> setup.observer.onCaptured(this),
                 database.connect(levelTracker.map(LevelTracker::stored).orElse(newMachine)),
                 checkpoints,
+                queryThreads().map(threads -> new SimulatedViews(setup.world, threads, setup.coverage)),
                 setup.coverage);
         return setup.plan.has(Trait.BATCH_APPLY) ? adapter.batched() : adapter.unbatched();
     }
@@ -626,10 +632,22 @@ final class SimulatedServer extends SimulatedProcess {
     /** Called by the consensus agent when it has read the clock. */
     void onClockRead() {
         Runnable pause = cyclePause;
-        if (pause != null && !closing && !syncing && !starting && !failed) {
+        if (pause != null && canBlock()) {
             cyclePause = null;
             pause.run();
         }
+    }
+
+    /** Whether an agent may block in the middle of its cycle now. */
+    boolean canBlock() {
+        return !closing && !syncing && !starting && !failed;
+    }
+
+    /** Blocks the calling consensus agent, while the other threads of the process keep running. */
+    void blockConsensus(long nanos) {
+        setup.world.log(this, () -> "pauses its consensus thread for " + nanos / 1e9 + " s");
+        consensusBlockedUntilNanos = setup.world.in(nanos, () -> {}).timeNanos();
+        block(Objects.requireNonNull(node), nanos);
     }
 
     /** Blocks the calling agent while other events run. */

@@ -19,6 +19,11 @@ final class BlockingPoint {
         return CompletableFuture.runAsync(action, task -> armed = task);
     }
 
+    /** Lets the workers pass again, if none has reached this point. */
+    void disarm() {
+        armed = null;
+    }
+
     void reach() {
         Runnable task = armed;
         if (task != null) {

@@ -6,6 +6,7 @@ import io.balsa.raft.QueryHandler;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.workload.IndexedSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,16 +45,29 @@ final class CounterMachine implements StateMachine, QueryHandler {
     @Override
     public byte[] apply(Command command) {
         applyBlockingPoint.reach();
-        checkLevel();
+        checkLevel(level);
         lastIndex = command.index();
-        group.onCounted(ByteBuffer.wrap(command.data()).getLong(), ++count);
+        group.onCounted(ByteBuffer.wrap(command.data()).getLong(), ++count, command.index());
         return ByteBuffer.allocate(Long.BYTES).putLong(count).array();
     }
 
     @Override
     public byte[] query(byte[] query) {
-        checkLevel();
+        checkLevel(level);
         return ByteBuffer.allocate(Long.BYTES).putLong(count).array();
+    }
+
+    @Override
+    public Optional<QueryHandler> captureView() {
+        if (!group.application.has(Trait.VIEWS)) {
+            return Optional.empty();
+        }
+        byte[] captured = ByteBuffer.allocate(Long.BYTES).putLong(count).array();
+        int capturedLevel = level;
+        return Optional.of(query -> {
+            checkLevel(capturedLevel);
+            return captured;
+        });
     }
 
     @Override
@@ -62,11 +76,11 @@ final class CounterMachine implements StateMachine, QueryHandler {
             throw new Violation("F2", "a state machine at level " + level + " changes from " + from + " to " + to);
         }
         level = to;
-        checkLevel();
+        checkLevel(level);
     }
 
     /** The groups of a host share their threads, but not their levels. */
-    private void checkLevel() {
+    private static void checkLevel(int level) {
         if (ApplicationLevel.current() != level) {
             throw new Violation(
                     "F4", "a state machine at level " + level + " sees level " + ApplicationLevel.current());

@@ -53,6 +53,10 @@ final class GroupApplication {
                         || Draws.stream(seed, "timed group " + group.id).nextBoolean())) {
             traits.add(Trait.TIMED);
         }
+        if (cluster.plan.has(Trait.VIEWS)
+                && Draws.stream(seed, "views of group " + group.id).chance(0.7)) {
+            traits.add(Trait.VIEWS);
+        }
         // Snapshots stay small if the transfer rate is limited, because a large one would exceed every deadline.
         boolean large = cluster.plan.config().snapshots().bytesPerSecond() == 0 && draws.chance(0.2);
         int drawnBytes = large ? SMALL_SNAPSHOT_BYTES + 1000 : has(Trait.FILE_SNAPSHOTS) ? 3200 : 0;
@@ -119,8 +123,8 @@ final class GroupApplication {
     }
 
     /**
-     * Once faults have ended, every repair must end (G6), every listener must learn its replica's role (E2), and every
-     * deadline must pass (T3).
+     * Once faults have ended, every repair must end (G6), every listener must learn its replica's role (E2), every
+     * deadline must pass (T3), and every scan must end (G3).
      */
     void awaitSettled() {
         cluster.await(
@@ -134,6 +138,11 @@ final class GroupApplication {
                 MAX_WAIT,
                 () -> listeners.stream().allMatch(CheckedListener::matchesRole));
         group.timers.awaitExpiry();
+        cluster.await(
+                "G3",
+                "the scans of " + group + " to end",
+                MAX_WAIT,
+                () -> group.replicasOn(group.hosts).stream().allMatch(replica -> replica.reader.isIdle()));
         listeners.removeIf(CheckedListener::isFinished);
     }
 }

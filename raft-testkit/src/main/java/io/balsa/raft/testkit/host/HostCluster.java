@@ -36,6 +36,7 @@ final class HostCluster {
     final World world;
     final Draws draws;
     final Draws bandwidthDraws;
+    final Draws readerDraws;
     final HostLinks links;
     final SimulatedNetwork network;
     final Optional<FrameLimits> frameLimits;
@@ -53,6 +54,7 @@ final class HostCluster {
         this.plan = plan;
         draws = Draws.stream(plan.seed(), "hosts");
         bandwidthDraws = Draws.stream(plan.seed(), "bandwidth");
+        readerDraws = Draws.stream(plan.seed(), "readers");
         world = new World(Draws.stream(plan.seed(), "ties"), trace);
         links = new HostLinks(world, Draws.stream(plan.seed(), "links"));
         int size = pick(List.of(3, 3, 4, 4, 5));

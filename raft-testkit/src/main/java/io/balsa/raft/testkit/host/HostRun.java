@@ -21,7 +21,7 @@ import java.util.function.Function;
 
 /**
  * One run of multi-group hosts: a random sequence of episodes, each of which begins and must end with all groups
- * quiescent. It takes only the node settings, the clock drift and three traits from the seed's {@link Plan}.
+ * quiescent. It takes only the node settings, the clock drift and four traits from the seed's {@link Plan}.
  */
 public final class HostRun {
 
@@ -91,6 +91,9 @@ public final class HostRun {
         if (Draws.stream(cluster.plan.seed(), "watches").chance(0.3)) {
             begin("watches");
             new WatchEpisode(cluster).around(() -> runEpisode(cluster.pick(choices), 0));
+        }
+        if (cluster.plan.config().leaseReads()) {
+            runEpisode(new Episode("lease reads", new LeaseEpisode(cluster)::run), 0);
         }
         if (cluster.plan.has(Trait.OVERLOAD)) {
             new LoadEpisodes(cluster, cluster.pick(cluster.groups)).all().forEach(episode -> runEpisode(episode, 0.2));

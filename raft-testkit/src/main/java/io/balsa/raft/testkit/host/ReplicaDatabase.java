@@ -63,6 +63,7 @@ final class ReplicaDatabase implements SimulatedCorruption.Rules {
         host.cluster.world.log(host, () -> "finds corruption of " + group + " " + how);
         group.oracle.onDatabaseCorrupt(host.member.id());
         detectedNanos = host.cluster.world.nowNanos();
+        host.replica(group).ifPresent(SimulatedReplica::beforeStateChange);
     }
 
     /** Whether the replica has found corruption since this time. A leader that finds corruption transfers its leadership. */

@@ -9,9 +9,11 @@ import io.balsa.raft.ResultDroppedException;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.load.Reader;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
 import io.balsa.raft.testkit.oracle.ServerEvents;
 import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.workload.CommandSizes;
 import io.balsa.raft.testkit.workload.OutcomeCounts;
 import io.balsa.raft.testkit.world.Witnesses;
@@ -246,14 +248,19 @@ final class SimulatedGroup {
         CompletableFuture<Applied> result =
                 replica.node.propose(ByteBuffer.wrap(payload).putLong(command).array());
         checkWrite(command, result);
+        sometimesScan(replica);
         cluster.clients.onTraffic(this);
         return result;
     }
 
     CompletableFuture<?> read(SimulatedReplica replica) {
         ReadPolicy policy = cluster.draws.nextBoolean() ? ReadPolicy.LEASE : ReadPolicy.LINEARIZABLE;
+        SafetyOracle atStart = oracle;
+        long committed = atStart.committed();
         CompletableFuture<Long> result = replica.node.read(policy, replica::count);
         checkRead(result, count -> count);
+        var unused = result.thenAccept(count -> check(() -> atStart.freshness().onRead(policy, count, committed)));
+        sometimesScan(replica);
         cluster.clients.onTraffic(this);
         return result;
     }
@@ -294,8 +301,23 @@ final class SimulatedGroup {
     }
 
     /** A replica has applied a command. */
-    void onCounted(long command, long count) {
-        check(() -> clientHistory.onApplied(command, count));
+    void onCounted(long command, long count, long index) {
+        check(() -> {
+            clientHistory.onApplied(command, count);
+            oracle.freshness().onCommand(count, index);
+        });
+    }
+
+    /** The group as the reader of a new replica sees it. A count is its own version, so an answer cannot mix versions. */
+    Reader.Group forReader() {
+        return new Reader.Group(cluster.world, oracle, cluster.coverage, this::check, answer -> {});
+    }
+
+    /** Scans accompany other requests, because a group without requests must quiesce. */
+    private void sometimesScan(SimulatedReplica replica) {
+        if (application.has(Trait.VIEWS) && replica.isRunning() && cluster.readerDraws.chance(0.3)) {
+            replica.reader.readAny();
+        }
     }
 
     private void onFailed(OutcomeCounts.Kind kind, Throwable failure) {

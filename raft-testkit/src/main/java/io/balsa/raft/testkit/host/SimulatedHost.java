@@ -100,6 +100,9 @@ final class SimulatedHost extends SimulatedProcess {
                         ? REAL_TRANSFERS_PER_PEER
                         : 1 + draws.nextInt(2));
         scrubs = draws.nextBoolean();
+        if (cluster.plan.has(Trait.VIEWS)) {
+            useQueryThreads(Draws.stream(cluster.plan.seed(), "query threads of host " + number));
+        }
         listeners = new ListenerThreads(this, draws);
     }
 

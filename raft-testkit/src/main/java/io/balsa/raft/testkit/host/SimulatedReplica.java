@@ -15,11 +15,13 @@ import io.balsa.raft.core.Ready;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.Message;
+import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.runtime.agent.QueryThreads;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryKind;
@@ -32,6 +34,7 @@ import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.load.Reader;
 import io.balsa.raft.testkit.oracle.ServerEvents;
 import io.balsa.raft.testkit.oracle.TimeEntries;
 import io.balsa.raft.testkit.oracle.TimePace;
@@ -40,6 +43,8 @@ import io.balsa.raft.testkit.workload.Timers;
 import io.balsa.raft.testkit.world.MachineAdapter;
 import io.balsa.raft.testkit.world.SimulatedCheckpoints;
 import io.balsa.raft.testkit.world.SimulatedDatabase;
+import io.balsa.raft.testkit.world.SimulatedQueryThreads;
+import io.balsa.raft.testkit.world.SimulatedViews;
 import io.balsa.raft.testkit.world.StoredEntries;
 import io.balsa.raft.testkit.world.Trace;
 import io.balsa.raft.transport.Transport;
@@ -59,9 +64,12 @@ final class SimulatedReplica implements Probe {
 
     final SimulatedHost host;
     final NodeRuntime node;
+    final Reader reader;
     final BlockingPoint syncBlockingPoint = new BlockingPoint();
     final BlockingPoint applyBlockingPoint = new BlockingPoint();
     final BlockingPoint cycleBlockingPoint = new BlockingPoint(); // after the consensus agent has read the clock
+    final BlockingPoint commitBlockingPoint = new BlockingPoint(); // after a leader has sent a higher commit index
+    final BlockingPoint timeoutNowBlockingPoint = new BlockingPoint(); // after it has sent TimeoutNow
     private final HostCluster cluster;
     private final SimulatedGroup group;
     private final ServerEvents oracle;
@@ -72,6 +80,7 @@ final class SimulatedReplica implements Probe {
     private final TimePace pace = new TimePace();
     private final Optional<SimulatedDatabase.Connection> database;
     private boolean running;
+    private boolean hasStepped;
     private boolean quiescent;
     private boolean failing;
     private CheckedListener listener;
@@ -81,6 +90,8 @@ final class SimulatedReplica implements Probe {
     private long sentMessages;
     private long roundNanos; // when this replica last sent a heartbeat
     private long highestApplied;
+    private long commitIndex;
+    private boolean sendsCommit; // the Ready that is being dispatched raises a leader's commit index
     private boolean hasSoleVoterMembership;
     private boolean soleVoterInSnapshot; // in the newest snapshot; before the first, in the initial membership
     private boolean soleVoterInPreviousSnapshot; // false until the replica has published a snapshot
@@ -126,13 +137,19 @@ final class SimulatedReplica implements Probe {
                 new Seams(
                                 seams.clock(),
                                 new Draws(seams.random().nextLong()),
-                                this::schedule,
+                                new Scheduler(),
                                 seams.probe(),
                                 seams.hosting())
                         .withProbe(this),
                 group.application.levels());
+        reader = new Reader(group.forReader(), node, queryThreads(), cluster.readerDraws);
         listener = new CheckedListener(this);
         registration = register(listener);
+    }
+
+    /** Empty unless the group's state machine has views. */
+    private Optional<SimulatedQueryThreads> queryThreads() {
+        return host.queryThreads().filter(threads -> group.application.has(Trait.VIEWS));
     }
 
     private NodeParts.Options options(boolean rebuild) {
@@ -144,7 +161,13 @@ final class SimulatedReplica implements Probe {
         Optional<SimulatedCheckpoints> checkpoints =
                 group.application.has(Trait.FILE_SNAPSHOTS) ? Optional.of(host.checkpoints(group)) : Optional.empty();
         MachineAdapter adapter = new MachineAdapter(
-                outermost, host::spendTimeOn, () -> oracle.onCaptured(id), database, checkpoints, cluster.coverage);
+                outermost,
+                host::spendTimeOn,
+                () -> oracle.onCaptured(id),
+                database,
+                checkpoints,
+                queryThreads().map(threads -> new SimulatedViews(cluster.world, threads, cluster.coverage)),
+                cluster.coverage);
         return group.application.has(Trait.BATCH_APPLY) ? adapter.batched() : adapter.unbatched();
     }
 
@@ -171,6 +194,19 @@ final class SimulatedReplica implements Probe {
      */
     CompletableFuture<Void> onNextActivation(Runnable action) {
         return CompletableFuture.runAsync(action, task -> onActivation = task);
+    }
+
+    private final class Scheduler implements AgentScheduler {
+
+        @Override
+        public Handle start(Agent agent, FailureHandler onFailure) {
+            return schedule(agent, onFailure);
+        }
+
+        @Override
+        public Optional<QueryThreads> queryThreads() {
+            return seams.scheduler().queryThreads();
+        }
     }
 
     private AgentScheduler.Handle schedule(Agent agent, AgentScheduler.FailureHandler handler) {
@@ -214,6 +250,10 @@ final class SimulatedReplica implements Probe {
     boolean isQuiescentUnder(RaftStatus leader) {
         RaftStatus own = node.status();
         return quiescent && own.term() == leader.term() && own.appliedIndex() == leader.lastIndex();
+    }
+
+    boolean isQuiescent() {
+        return quiescent;
     }
 
     boolean isRemovedAndQuiescent() {
@@ -263,6 +303,7 @@ final class SimulatedReplica implements Probe {
         if (failing) {
             throw new InjectedFailure();
         }
+        hasStepped = true;
         if (input instanceof Input.TimePassed time) {
             countSkippedRound(core, time.nowNanos());
             cycleBlockingPoint.reach();
@@ -278,6 +319,8 @@ final class SimulatedReplica implements Probe {
             onFromHost(fromHost);
         } else if (input instanceof Input.Received received) {
             cluster.world.log(Trace.MessageEvent.DELIVERED, received.message());
+        } else if (input instanceof Input.ReadRequested) {
+            reader.onCoreRead();
         }
     }
 
@@ -315,11 +358,40 @@ final class SimulatedReplica implements Probe {
             }
         }
         oracle.onReady(id, core, ready);
-        Runnable action = onActivation;
-        if (action != null
-                && ready.entries().stream().anyMatch(run -> TimeEntries.isActivation(run, run.lastIndex()))) {
+        sendsCommit = ready.role() == RaftRole.LEADER && ready.commitIndex() > commitIndex;
+        commitIndex = ready.commitIndex();
+        if (ready.entries().stream().anyMatch(run -> TimeEntries.isActivation(run, run.lastIndex()))) {
+            beforeStateChange();
+            Runnable action = onActivation;
             onActivation = null;
-            action.run();
+            if (action != null) {
+                action.run();
+            }
+        }
+    }
+
+    /** The replica is about to replace or migrate its state. */
+    void beforeStateChange() {
+        if (hasStepped && running) {
+            reader.beforeStateChange();
+        }
+    }
+
+    @Override
+    public void onDispatched(Ready ready) {
+        sendsCommit = false;
+    }
+
+    @Override
+    public void onSent(Message message) {
+        long beforeNanos = seams.clock().nanoTime();
+        if (message instanceof TimeoutNow) {
+            timeoutNowBlockingPoint.reach();
+        } else if (sendsCommit) {
+            commitBlockingPoint.reach();
+        }
+        if (seams.clock().nanoTime() != beforeNanos) {
+            oracle.onPausedInCycle(id, seams.clock().nanoTime());
         }
     }
 
@@ -365,6 +437,7 @@ final class SimulatedReplica implements Probe {
     @Override
     public void onAllApplied(EntryRun run, long firstIndex, long lastIndex) {
         database.ifPresent(open -> open.requireIdle(/* action= */ "returns results from"));
+        reader.onApplied();
     }
 
     @Override
@@ -398,6 +471,7 @@ final class SimulatedReplica implements Probe {
         }
         onPublished(snapshot);
         oracle.onSnapshotReceived(id, snapshot);
+        beforeStateChange();
     }
 
     private void onPublished(SnapshotInfo snapshot) {

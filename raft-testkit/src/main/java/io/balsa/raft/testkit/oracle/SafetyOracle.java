@@ -55,6 +55,7 @@ public final class SafetyOracle implements ServerEvents {
     private final ReadIndexRules reads;
     private final SessionRules sessions = new SessionRules();
     private final TimeRules time;
+    private final Freshness freshness = new Freshness();
     private final Set<Transfer> transfers = new HashSet<>(); // never iterated
 
     /** A leadership transfer to this server. */
@@ -137,6 +138,11 @@ public final class SafetyOracle implements ServerEvents {
     /** The checks of log time, which the state machines call. */
     public TimeRules time() {
         return time;
+    }
+
+    /** The check of the answers to reads, which the state machines and the clients call. */
+    public Freshness freshness() {
+        return freshness;
     }
 
     /** The number of leaders elected so far. */

@@ -95,14 +95,21 @@ public record Plan(
                 EnumSet.of(Trait.MIXED_BUILDS, Trait.FAILING_COMMANDS),
                 traits.isEmpty() ? 0.04 : 0.2,
                 Draws.stream(seed, "deployments")));
-        return plan.withTraits(traits);
+        return plan.withTraits(traits).withViews(plan.has(Trait.DURABLE) ? 0.4 : 0.08);
+    }
+
+    /** Adds views to half of the plans with leases, and to this share of the others. */
+    private Plan withViews(double share) {
+        Set<Trait> all = new TreeSet<>(traits);
+        all.addAll(subset(Set.of(Trait.VIEWS), config.leaseReads() ? 0.5 : share, Draws.stream(seed, "views")));
+        return withTraits(all);
     }
 
     /** The options of this seed's multi-group hosts. Their groups draw the other traits themselves. */
     public static Plan ofHosts(long seed) {
         Set<Trait> traits = subset(Set.of(Trait.OVERLOAD), 0.15, Draws.stream(seed, "overloaded"));
         traits.addAll(subset(Set.of(Trait.THIN_LINKS), 0.15, Draws.stream(seed, "thin links")));
-        return drawForSweep(seed, traits);
+        return drawForSweep(seed, traits).withViews(0.2);
     }
 
     /**
@@ -146,7 +153,8 @@ public record Plan(
                 .with(new OperatorProfile(1 + draws.nextInt(5), actions, draws.logUniform(SECOND / 2, 3 * SECOND)))
                 .with(faults)
                 .with(timing)
-                .withTraits(traits);
+                .withTraits(traits)
+                .withViews(0);
     }
 
     /**

@@ -31,7 +31,9 @@ public enum Trait {
     /** A scenario starts and stops the servers, and replaces their disks. */
     SCRIPTED,
     /** The limits are small, and some commands are oversized: see {@link OversizeProfile}. */
-    OVERSIZED;
+    OVERSIZED,
+    /** Encoded queries run on views and on query threads, and some of them are slow. */
+    VIEWS;
 
     /** Whether {@link Plan#of} draws this trait together with the others. */
     boolean isDrawn() {
@@ -42,6 +44,7 @@ public enum Trait {
                 && this != FAILING_COMMANDS
                 && this != SELF_MANAGED
                 && this != SCRIPTED
-                && this != OVERSIZED;
+                && this != OVERSIZED
+                && this != VIEWS;
     }
 }

@@ -3,14 +3,20 @@ package io.balsa.raft.testkit.workload;
 import io.balsa.raft.Applied;
 import io.balsa.raft.Command;
 import io.balsa.raft.Outcome;
+import io.balsa.raft.QueryHandler;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.linearizability.RegisterModel;
+import io.balsa.raft.testkit.oracle.SafetyOracle;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.workload.OutcomeCounts.Kind;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +70,8 @@ public final class RegisterWorkload implements Workload {
     private final boolean searchesWithoutHint;
     private final double largeValueShare;
     private final boolean leases;
+    private final boolean views;
+    private Optional<SafetyOracle> oracle = Optional.empty();
     private final int paddingBytes;
     private final CommandSizes sizes;
     private Consumer<Throwable> failureCheck = failure -> {};
@@ -83,6 +91,7 @@ public final class RegisterWorkload implements Workload {
     public RegisterWorkload(Plan plan) {
         searchesWithoutHint = Draws.stream(plan.seed(), "history").nextInt(SEARCH_ONE_IN) == 0;
         leases = plan.config().leaseReads();
+        views = plan.has(Trait.VIEWS);
         paddingBytes = plan.sizes().paddingBytes();
         sizes = new CommandSizes(plan);
         sessionPercent = plan.timing().sessionPercent();
@@ -92,6 +101,7 @@ public final class RegisterWorkload implements Workload {
     @Override
     public StateMachine machine(int server) {
         return new WatchedMachine<>(server, new Registers(paddingBytes), ledger, this::onFirstApplied, this::onRestored)
+                .exposeViews(views)
                 .beforeEachQuery(() -> beforeQuery.accept(server));
     }
 
@@ -110,6 +120,8 @@ public final class RegisterWorkload implements Workload {
     }
 
     private void onFirstApplied(Registers registers, Command command) {
+        oracle.ifPresent(
+                own -> ledger.runRecordingViolation(() -> own.freshness().onCommand(command.index(), command.index())));
         String key = ByteFormat.wordOf(command.data(), 1);
         if (key.equals(UNUSED_KEY)) {
             return;
@@ -293,6 +305,7 @@ public final class RegisterWorkload implements Workload {
 
     private void read(ClientOperation call, String key) {
         long minIndex = ledger.minVisibleIndex();
+        long committed = oracle.map(SafetyOracle::committed).orElse(0L);
         boolean isLeader = call.node().status().isLeader();
         long term = call.node().status().term();
         long id = history.beginGet(call.client(), key, call.nowNanos());
@@ -314,6 +327,7 @@ public final class RegisterWorkload implements Workload {
                     ledger.outcomes().count(Kind.READ_BY_FOLLOWER);
                 }
                 ledger.onRead(minIndex, seen.index);
+                oracle.ifPresent(own -> own.freshness().onRead(policy, seen.index, committed));
                 requireReplayedValue(key, seen);
                 lastSeen.put(call.client() + key, seen.value);
             }
@@ -403,6 +417,33 @@ public final class RegisterWorkload implements Workload {
         failureCheck = check;
     }
 
+    // --- scans ---
+
+    /** Makes this oracle check that reads see all committed commands. Call it before the first command. */
+    public void checkReadsWith(SafetyOracle committed) {
+        oracle = Optional.of(committed);
+    }
+
+    /** The answer to a scan. Its version is the index of the last command, and the hash of each register follows. */
+    static byte[] scan(QueryHandler registers, long index) {
+        ByteBuffer answer =
+                ByteBuffer.allocate(Long.BYTES + KEYS * Integer.BYTES).putLong(index);
+        for (int i = 0; i < KEYS; i++) {
+            answer.putInt(Arrays.hashCode(registers.query(("k" + i).getBytes(StandardCharsets.UTF_8))));
+        }
+        return answer.array();
+    }
+
+    /** Checks that the answer to a scan shows all registers at its version (R5). */
+    public void checkScan(byte[] answer) {
+        long index = ByteBuffer.wrap(answer).getLong();
+        QueryHandler replay =
+                key -> valueAt(new String(key, StandardCharsets.UTF_8), index).getBytes(StandardCharsets.UTF_8);
+        if (!Arrays.equals(answer, scan(replay, index))) {
+            throw new Violation("R5", "a scan mixes the state at " + index + " with another");
+        }
+    }
+
     // --- watches ---
 
     /** Sets the action that receives a server's number before it evaluates an encoded query. */
@@ -447,6 +488,7 @@ public final class RegisterWorkload implements Workload {
     @Override
     public void forkAt(long index) {
         forked = true;
+        oracle = Optional.empty();
         ledger.forgetAfter(index);
         written.values().forEach(writes -> writes.removeIf(write -> write.index > index));
         watchedIndex = 0;

@@ -65,11 +65,21 @@ final class Registers implements StateMachine, QueryHandler {
 
     @Override
     public byte[] query(byte[] query) {
+        return answer(values, query);
+    }
+
+    @Override
+    public Optional<QueryHandler> captureView() {
+        Map<String, String> captured = new TreeMap<>(values);
+        return Optional.of(query -> answer(captured, query));
+    }
+
+    private static byte[] answer(Map<String, String> state, byte[] query) {
         String key = new String(query, StandardCharsets.UTF_8);
         if (key.equals(RegisterWorkload.THROWING_KEY)) {
             throw new IllegalArgumentException("thrown by a query");
         }
-        return bytes(get(key));
+        return bytes(state.getOrDefault(key, ABSENT));
     }
 
     /** Copies the values, because the snapshot is written while later commands are applied. */

@@ -4,6 +4,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.testkit.world.Scan;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
@@ -34,6 +35,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine, Quer
     private final Listener<M> listener;
     private final RestoreListener<M> restoreListener;
     private Runnable beforeQuery = () -> {};
+    private boolean hasViews;
     private long lastIndex;
 
     WatchedMachine(int server, M machine, Ledger ledger, Listener<M> listener, RestoreListener<M> restoreListener) {
@@ -46,6 +48,12 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine, Quer
 
     WatchedMachine<M> beforeEachQuery(Runnable action) {
         beforeQuery = action;
+        return this;
+    }
+
+    /** Sets whether the node gets the state machine's views. */
+    WatchedMachine<M> exposeViews(boolean exposes) {
+        hasViews = exposes;
         return this;
     }
 
@@ -71,14 +79,24 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine, Quer
 
     @Override
     public byte[] query(byte[] query) {
-        beforeQuery.run();
-        return ((QueryHandler) machine).query(query);
+        if (Scan.decode(query).isEmpty()) {
+            beforeQuery.run();
+        }
+        return answer((QueryHandler) machine, lastIndex, query);
     }
 
     /** The action before each query blocks the apply thread, so a view does not run it. */
     @Override
     public Optional<QueryHandler> captureView() {
-        return ((QueryHandler) machine).captureView();
+        if (!hasViews) {
+            return Optional.empty();
+        }
+        long capturedIndex = lastIndex;
+        return ((QueryHandler) machine).captureView().map(view -> query -> answer(view, capturedIndex, query));
+    }
+
+    private static byte[] answer(QueryHandler state, long index, byte[] query) {
+        return Scan.decode(query).isEmpty() ? state.query(query) : RegisterWorkload.scan(state, index);
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.balsa.raft.testkit.coverage.Coverage;
 
 /**
  * Corrupts a {@link SimulatedDatabase} while its node runs (P6). The corruption survives restarts, and fails every snapshot's check.
- * It may also fail writes or the next start, and may be in the snapshot from which the node tries to rebuild.
+ * It may also fail writes, queries on views or the next start, and may be in the snapshot from which the node tries to rebuild.
  */
 public final class SimulatedCorruption {
 
@@ -72,6 +72,13 @@ public final class SimulatedCorruption {
         if (corrupt && draws.chance(chancePerWrite) && (!awaitsSnapshot() || rules.canLoseSnapshot(true))) {
             writeFailed = true;
             throw detected("in a transaction", Counter.CORRUPTION_IN_TRANSACTIONS);
+        }
+    }
+
+    /** Called by a query on a view. */
+    void onRead() {
+        if (corrupt && draws.chance(0.1)) {
+            throw detected("in a query", Counter.CORRUPTION_IN_QUERIES);
         }
     }
 

@@ -205,6 +205,10 @@ public final class SimulatedDatabase {
             corruption.ifPresent(SimulatedCorruption::onWrite);
         }
 
+        void beforeScan() {
+            corruption.ifPresent(SimulatedCorruption::onRead);
+        }
+
         SnapshotWriter checked(SnapshotWriter captured) {
             return corruption.map(fault -> fault.checked(captured)).orElse(captured);
         }

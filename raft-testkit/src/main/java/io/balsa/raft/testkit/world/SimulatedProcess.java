@@ -2,9 +2,11 @@ package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The disk, clock and threads of a simulated server or host, across crashes and restarts. */
@@ -16,6 +18,8 @@ public abstract class SimulatedProcess implements WorldScheduler.Timing {
     private final ServerDisk diskFaults;
     private SimulatedDisk disk;
     private @Nullable WorldScheduler agents;
+    private Optional<Draws> queryDraws = Optional.empty();
+    private Optional<SimulatedQueryThreads> queryThreads = Optional.empty();
     private long pausedUntilNanos;
     private long restoreNanos;
     private long commandNanos;
@@ -31,9 +35,20 @@ public abstract class SimulatedProcess implements WorldScheduler.Timing {
 
     /** Creates the scheduler of a new incarnation. */
     protected final WorldScheduler startAgents() {
-        WorldScheduler started = new WorldScheduler(world, this);
+        queryThreads = queryDraws.map(draws -> new SimulatedQueryThreads(world, draws, this::pausedUntilNanos));
+        WorldScheduler started = new WorldScheduler(world, this, queryThreads);
         agents = started;
         return started;
+    }
+
+    /** Gives each later incarnation query threads. */
+    protected final void useQueryThreads(Draws draws) {
+        queryDraws = Optional.of(draws);
+    }
+
+    /** The query threads of the latest incarnation. */
+    public final Optional<SimulatedQueryThreads> queryThreads() {
+        return queryThreads;
     }
 
     /** Stops the agents of the current incarnation without running their shutdown code. */

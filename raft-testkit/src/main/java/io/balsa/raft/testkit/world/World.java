@@ -64,6 +64,7 @@ public final class World {
     private final List<Fiber> fibers = new ArrayList<>();
     private final Draws tieBreaks;
     private Optional<Trace> trace;
+    private boolean ended;
     private long nowNanos;
     private long scheduledCount;
     private long eventCount;
@@ -139,9 +140,21 @@ public final class World {
      * their error handling.
      */
     public void end() {
+        ended = true;
         trace = Optional.empty();
         fibers.forEach(Fiber::close);
         fibers.clear();
+    }
+
+    boolean hasEnded() {
+        return ended;
+    }
+
+    /** Throws this failure from an event of its own, because the node that is on the stack would catch it. */
+    void failRun(Throwable failure) {
+        in(0, () -> {
+            throw FailureCauses.asViolation("a query", failure);
+        });
     }
 
     /** Mixes a value into the hash of the run. */

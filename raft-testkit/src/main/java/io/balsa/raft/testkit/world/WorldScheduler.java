@@ -2,8 +2,10 @@ package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.AgentScheduler;
+import io.balsa.raft.runtime.agent.QueryThreads;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,9 +45,16 @@ public final class WorldScheduler implements AgentScheduler {
     private final World world;
     private final Timing timing;
     private final List<AgentRunner> agents = new ArrayList<>();
+    private final Optional<SimulatedQueryThreads> queries;
     private boolean killed;
 
+    /** A scheduler without query threads, so that queries on views run on the apply agent. */
     public WorldScheduler(World world, Timing timing) {
+        this(world, timing, Optional.empty());
+    }
+
+    WorldScheduler(World world, Timing timing, Optional<SimulatedQueryThreads> queries) {
+        this.queries = queries;
         this.world = world;
         this.timing = timing;
     }
@@ -53,12 +62,14 @@ public final class WorldScheduler implements AgentScheduler {
     /** Stops all agents, because the process has ended. */
     public void kill() {
         killed = true;
+        queries.ifPresent(SimulatedQueryThreads::kill);
         agents.forEach(AgentRunner::cancelPending);
     }
 
     /** Ends a pause and starts the overdue cycles. */
     public void resume() {
         agents.forEach(AgentRunner::resume);
+        queries.ifPresent(SimulatedQueryThreads::resume);
     }
 
     /**
@@ -74,6 +85,11 @@ public final class WorldScheduler implements AgentScheduler {
                 return;
             }
         }
+    }
+
+    @Override
+    public Optional<QueryThreads> queryThreads() {
+        return queries.map(SimulatedQueryThreads::asSeam);
     }
 
     @Override

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  *   # breaks: the invariants that must notice it
  *   # kind: safety or liveness
  *   # shows: the situation that exposes it
- *   # needs: optional; a Fault, ActionKind or Trait without which a seed is not worth running, or HOSTS for multi-group runs
+ *   # needs: optional; a Fault, ActionKind, Trait or LEASES without which a seed is not worth running, or HOSTS for multi-group runs
  * </pre>
  *
  * @param name its number and short name; numbers below 60 are bugs that other implementations have had
@@ -110,6 +110,9 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
         String needs = header("needs");
         if (needs.isEmpty()) {
             return true;
+        }
+        if (needs.equals("LEASES")) {
+            return plan.config().leaseReads();
         }
         if (Stream.of(Trait.values()).anyMatch(trait -> trait.name().equals(needs))) {
             return plan.has(Trait.valueOf(needs));
