@@ -39,6 +39,7 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
     private final RaftCore core;
     private final Hosting host;
     private final BooleanSupplier obsolete;
+    private final BooleanSupplier leaseInUse;
     private final List<Duty> periodic;
     private final Consumer<Input> step;
     private final OverloadGrace grace;
@@ -59,6 +60,8 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
 
     /**
      * @param obsolete whether the replica has been removed from its group
+     * @param leaseInUse whether a read has fetched the lease since its last renewal. Later reads skip the core, and the heartbeats of a
+     *     crowded host are further apart than the idle time
      * @param periodic the duties that, while they are not steady, rely on the full cycle that each heartbeat causes
      * @param step steps the core without calling {@link #beforeStep}
      */
@@ -67,11 +70,13 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
             Hosting host,
             RaftConfig config,
             BooleanSupplier obsolete,
+            BooleanSupplier leaseInUse,
             List<Duty> periodic,
             Consumer<Input> step) {
         this.core = core;
         this.host = host;
         this.obsolete = obsolete;
+        this.leaseInUse = leaseInUse;
         this.periodic = periodic;
         this.step = step;
         grace = new OverloadGrace(core, host, config.electionTimeout().toNanos(), step);
@@ -180,7 +185,8 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
             resume(true);
         } else if (core.role() == RaftRole.LEADER
                 && core.heartbeatRound() != round
-                && nowNanos - activeNanos >= idleNanos) {
+                && nowNanos - activeNanos >= idleNanos
+                && !leaseInUse.getAsBoolean()) {
             offer();
         }
         round = core.heartbeatRound();
