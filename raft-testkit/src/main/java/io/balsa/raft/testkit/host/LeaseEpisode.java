@@ -48,9 +48,11 @@ final class LeaseEpisode {
             ReadEvent.PAUSE_AFTER_COMMIT.countIn(cluster.coverage);
             readFor(leader, draws.logUniform(ELECTION_TIMEOUT / 100, ELECTION_TIMEOUT / 4));
         });
-        for (int i = 0; i < 10 && !pause.isDone(); i++) {
-            group.startWrite(leader);
-            readFor(leader, READ_INTERVAL_NANOS);
+        // A commit alone causes no message, so the commands must overlap.
+        for (int i = 0; i < 40 && !pause.isDone(); i++) {
+            leader.reader.readOnLease();
+            group.startWrite(leader, Long.BYTES);
+            cluster.advance(draws.logUniform(ELECTION_TIMEOUT / 5_000, ELECTION_TIMEOUT / 200));
         }
         end(leader.commitBlockingPoint, pause);
     }
