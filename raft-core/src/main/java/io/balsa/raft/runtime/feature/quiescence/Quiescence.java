@@ -94,6 +94,9 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
     public void beforeStep(Input input) {
         if (input instanceof Input.TimePassed time) {
             nowNanos = time.nowNanos();
+            if (leaseInUse.getAsBoolean()) { // asked first, because this cycle may withdraw the lease
+                activeNanos = nowNanos;
+            }
             grace.beforeTime(nowNanos);
             if (host.isCrowded() != core.isCrowded()) {
                 step.accept(new Input.Crowded(!core.isCrowded()));
@@ -185,8 +188,7 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
             resume(true);
         } else if (core.role() == RaftRole.LEADER
                 && core.heartbeatRound() != round
-                && nowNanos - activeNanos >= idleNanos
-                && !leaseInUse.getAsBoolean()) {
+                && nowNanos - activeNanos >= idleNanos) {
             offer();
         }
         round = core.heartbeatRound();
