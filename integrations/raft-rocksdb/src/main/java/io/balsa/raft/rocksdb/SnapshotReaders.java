@@ -70,6 +70,7 @@ final class SnapshotReaders implements AutoCloseable {
 
     /** Makes the next read of each running query fail, and waits until the queries have returned. */
     @Override
+    @SuppressWarnings("LockNotBeforeTry") // taking the lock is the wait
     public void close() {
         closed = true;
         lock.writeLock().lock();
