@@ -72,8 +72,9 @@ final class JdkKeysPropertyTest {
         List<Timestamp> values = new ArrayList<>();
         for (int seed = 0; seed < SEEDS; seed++) {
             int unit = List.of(1, 1000, 1_000_000).get(seed % 3);
-            values.add(Timestamp.from(
-                    Instant.ofEpochSecond(number(random) >> 11, random.nextInt(1_000_000_000 / unit) * (long) unit)));
+            long seconds = readable(number(random) >> 11, 1);
+            values.add(
+                    Timestamp.from(Instant.ofEpochSecond(seconds, random.nextInt(1_000_000_000 / unit) * (long) unit)));
         }
 
         assertCanonical(Timestamp.class, values);
@@ -170,7 +171,12 @@ final class JdkKeysPropertyTest {
                 MonthDay.from(time),
                 Duration.ofSeconds(number(random), random.nextInt(1_000_000_000)),
                 Period.of(random.nextInt(), random.nextInt(), random.nextInt()),
-                new Date(number(random)));
+                new Date(readable(number(random), 1000)));
+    }
+
+    /** Jackson 3.0 reads only years of four digits, so there the time stays within 1,900 years of the epoch. */
+    private static long readable(long sinceEpoch, long unitsPerSecond) {
+        return JacksonVersion.READS_DATES_OF_ANY_YEAR ? sinceEpoch : sinceEpoch % (60_000_000_000L * unitsPerSecond);
     }
 
     private static long number(Random random) {
