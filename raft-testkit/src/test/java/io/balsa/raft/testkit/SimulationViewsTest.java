@@ -61,7 +61,7 @@ class SimulationViewsTest {
     /** Counts its commands, and has no snapshots. */
     private static final class Counter implements StateMachine, QueryHandler {
         private final Function<Counter, QueryHandler> views;
-        private volatile long count;
+        private final AtomicLong count = new AtomicLong();
 
         Counter(Function<Counter, QueryHandler> views) {
             this.views = views;
@@ -69,12 +69,13 @@ class SimulationViewsTest {
 
         @Override
         public byte[] apply(Command command) {
-            return LONG.encode(count = count + 1);
+            return LONG.encode(count.incrementAndGet());
         }
 
         @Override
         public byte[] query(byte[] query) {
-            return answer(count, count);
+            long current = count.get();
+            return answer(current, current);
         }
 
         static byte[] answer(long one, long other) {
@@ -156,8 +157,8 @@ class SimulationViewsTest {
     @Test
     void findsAViewThatMixesTwoStates() {
         Function<Counter, QueryHandler> halfCaptured = machine -> {
-            long captured = machine.count;
-            return query -> Counter.answer(captured, machine.count);
+            long captured = machine.count.get();
+            return query -> Counter.answer(captured, machine.count.get());
         };
 
         assertThat(failureOf(withClient(() -> new Counter(halfCaptured))))
