@@ -175,25 +175,25 @@ public enum Counter {
     /** A query threw, and the client got its exception. */
     QUERIES_THROWN("reads: query threw", 10_000),
     /** A lease read was served, although the core had got no read since it began. */
-    LEASE_READS_WITHOUT_CORE("reads: lease ok without the core", 1),
+    LEASE_READS_WITHOUT_CORE("reads: lease ok without the core", 30_000),
     /** A leader paused inside a duty cycle, after it had sent a message with a higher commit index. */
-    PAUSES_AFTER_COMMITS("pauses after sending a commit index", 1),
+    PAUSES_AFTER_COMMITS("pauses after sending a commit index", 300),
     /** A leader paused inside a duty cycle, after it had sent TimeoutNow. */
-    PAUSES_AFTER_TIMEOUT_NOW("pauses after sending TimeoutNow", 1),
+    PAUSES_AFTER_TIMEOUT_NOW("pauses after sending TimeoutNow", 150),
     /** A query ran on a view. */
-    QUERIES_ON_VIEWS("views: queries", 1),
+    QUERIES_ON_VIEWS("views: queries", 100_000),
     /** A query ran on a view again, so the node had discarded an answer. */
-    ANSWERS_DISCARDED("views: answers discarded", 1),
+    ANSWERS_DISCARDED("views: answers discarded", 1_000),
     /** A snapshot was restored while a query ran on a view. */
-    RESTORES_DURING_QUERIES("views: restores during a query", 1),
+    RESTORES_DURING_QUERIES("views: restores during a query", 200),
     /** A database was cleared while a query ran on a view. */
-    CLEARS_DURING_QUERIES("views: clears during a query", 1),
+    CLEARS_DURING_QUERIES("views: clears during a query", 15),
     /** The application level changed while a query ran on a view. */
-    LEVEL_CHANGES_DURING_QUERIES("views: level changes during a query", 1),
+    LEVEL_CHANGES_DURING_QUERIES("views: level changes during a query", 60),
     /** A slow query was refused, because its node was quarantined meanwhile. */
-    QUARANTINES_DURING_QUERIES("views: quarantines during a query", 1),
+    QUARANTINES_DURING_QUERIES("views: quarantines during a query", 10),
     /** A slow query was refused, because its node stopped meanwhile. */
-    STOPS_DURING_QUERIES("views: stops during a query", 1),
+    STOPS_DURING_QUERIES("views: stops during a query", 100),
 
     /** An operation was acknowledged. */
     OPERATIONS_OK("client ops ok", 100_000),
@@ -264,7 +264,7 @@ public enum Counter {
     /** A snapshot failed the database's check. */
     CORRUPTION_IN_CHECKS("corrupt databases found by a snapshot", 30),
     /** A query on a view found its database corrupt. */
-    CORRUPTION_IN_QUERIES("views: corruption found by a query", 1),
+    CORRUPTION_IN_QUERIES("views: corruption found by a query", 20),
     /** A database refused to be restored from a snapshot. */
     SNAPSHOTS_REJECTED("corrupt snapshots rejected", 20),
     /** A database was restored from the replacement of a snapshot that it had rejected. */

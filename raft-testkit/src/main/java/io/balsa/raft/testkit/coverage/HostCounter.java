@@ -72,23 +72,23 @@ public enum HostCounter implements Floor {
     /** A leader served a read from its lease. */
     LEASE_READS("lease reads", 500),
     /** A lease read was served, although the core had got no read since it began. */
-    LEASE_READS_WITHOUT_CORE("reads: lease ok without the core", 1),
+    LEASE_READS_WITHOUT_CORE("reads: lease ok without the core", 30_000),
     /** A leader paused inside a duty cycle, after it had sent a message with a higher commit index. */
-    PAUSES_AFTER_COMMITS("pauses after sending a commit index", 1),
+    PAUSES_AFTER_COMMITS("pauses after sending a commit index", 200),
     /** A leader paused inside a duty cycle, after it had sent TimeoutNow. */
-    PAUSES_AFTER_TIMEOUT_NOW("pauses after sending TimeoutNow", 1),
+    PAUSES_AFTER_TIMEOUT_NOW("pauses after sending TimeoutNow", 250),
     /** A query ran on a view. */
-    QUERIES_ON_VIEWS("views: queries", 1),
+    QUERIES_ON_VIEWS("views: queries", 50_000),
     /** A query ran on a view again, so the node had discarded an answer. */
-    ANSWERS_DISCARDED("views: answers discarded", 1),
+    ANSWERS_DISCARDED("views: answers discarded", 4_000),
     /** A snapshot was restored while a query ran on a view. */
-    RESTORES_DURING_QUERIES("views: restores during a query", 1),
+    RESTORES_DURING_QUERIES("views: restores during a query", 800),
     /** A database was cleared while a query ran on a view. */
-    CLEARS_DURING_QUERIES("views: clears during a query", 1),
+    CLEARS_DURING_QUERIES("views: clears during a query", 20),
     /** The application level changed while a query ran on a view. */
-    LEVEL_CHANGES_DURING_QUERIES("views: level changes during a query", 1),
+    LEVEL_CHANGES_DURING_QUERIES("views: level changes during a query", 400),
     /** A slow query was refused, because its node stopped meanwhile. */
-    STOPS_DURING_QUERIES("views: stops during a query", 1),
+    STOPS_DURING_QUERIES("views: stops during a query", 8),
     /** A replica continued from its database. */
     DATABASES_RESUMED("databases resumed", 3_000),
     /** A database was compared with a full replay. */
