@@ -3,7 +3,9 @@ package io.balsa.raft.examples.production;
 import io.balsa.raft.event.EventLogConfig;
 import io.balsa.raft.text.Durations;
 import io.balsa.raft.transport.http.Tls;
+import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -89,13 +91,16 @@ record ServiceConfig(
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .build();
         try {
-            ServiceConfig config = mapper.readValue(file, ServiceConfig.class);
+            byte[] json = Files.readAllBytes(file); // once, because the file may be a pipe
+            ServiceConfig config = mapper.readValue(json, ServiceConfig.class);
             if (config == null) {
                 throw new IllegalArgumentException(file + ": expected an object with the settings, but found null");
             }
             config.requireAll(file);
-            refuseControlCharacters(mapper, file);
+            refuseControlCharacters(mapper, json);
             return config;
+        } catch (IOException e) {
+            throw new IllegalArgumentException(file + ": cannot read it: " + e, e);
         } catch (JacksonException e) {
             TokenStreamLocation at = e.getLocation();
             String line = at == null || at.getLineNr() < 1 ? "" : ", line " + at.getLineNr();
@@ -106,8 +111,8 @@ record ServiceConfig(
     }
 
     /** In JSON, the Windows path {@code "data\new"} is valid, and holds a line break. Only a time format has a use for such a character. */
-    private static void refuseControlCharacters(JsonMapper mapper, Path file) {
-        try (JsonParser parser = mapper.createParser(file)) {
+    private static void refuseControlCharacters(JsonMapper mapper, byte[] json) {
+        try (JsonParser parser = mapper.createParser(json)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token == JsonToken.VALUE_STRING
                         && !"time_format".equals(parser.currentName())

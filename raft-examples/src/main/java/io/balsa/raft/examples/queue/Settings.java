@@ -20,21 +20,26 @@ final class Settings {
 
     private static final Logger LOG = LoggerFactory.getLogger(Settings.class);
     private static final Pattern ESCAPE = Pattern.compile("\\\\([\\\\:=#!/ ]|u\\p{XDigit}{4})");
-    private static final Pattern NO_CONTINUATION = Pattern.compile("([#!].*|[\\w.]+\\s*=.*)?");
+    private static final Pattern STRAY = Pattern.compile(ESCAPE.pattern() + "|\\\\(?!$)");
+    private static final Pattern SETTING = Pattern.compile("\\s*[\\w.]+\\s*=.*");
+    private static final String MISREAD = "\uFFFF"; // not a character, so no text has it
 
     private final Properties values = new Properties();
     private final Path file;
 
     Settings(Path file, long id) throws IOException {
         this.file = file;
-        String text = decode(Files.readAllBytes(file));
-        checkBackslashes(text.lines().map(String::stripLeading).toList());
+        String text = markBackslashes(decode(Files.readAllBytes(file)).lines().toList());
         values.load(new StringReader(text.replace("{id}", Long.toString(id))));
+        for (String name : values.stringPropertyNames()) {
+            checkThat(!name.contains(MISREAD), "the name " + name.replace(MISREAD, "\\") + " has a backslash");
+        }
     }
 
     String text(String name) {
         String value = values.getProperty(name, "").strip();
         checkThat(!value.isEmpty(), "the properties file lacks " + name);
+        checkThat(!value.contains(MISREAD), name + " has a single backslash; write / or \\\\ in a path");
         checkThat(!value.contains("\uFFFD"), name + " is not in UTF-8; save the file as UTF-8");
         checkThat(!value.matches("([\"']).*\\1"), name + " is in quotes; remove them");
         if (value.matches(".*\\s#.*")) {
@@ -67,18 +72,38 @@ final class Settings {
         return new String(bytes, isUtf16 ? UTF_16 : UTF_8).replace("\uFEFF", "");
     }
 
-    /** {@link Properties} would read {@code queue\data} as {@code queuedata}, and join {@code data\} with the next line. */
-    private void checkBackslashes(List<String> lines) {
+    /**
+     * {@link Properties} would read {@code queue\data} as {@code queuedata}. Such a backslash becomes {@link #MISREAD}, which matters only
+     * if the server reads that setting.
+     */
+    private String markBackslashes(List<String> lines) {
+        StringBuilder marked = new StringBuilder();
+        String first = ""; // of the lines that make up one setting
+        boolean continues = false;
         for (int i = 0; i < lines.size(); i++) {
-            String rest = ESCAPE.matcher(lines.get(i)).replaceAll("");
-            boolean isComment = lines.get(i).startsWith("#") || lines.get(i).startsWith("!");
-            boolean continues = rest.indexOf('\\') == rest.length() - 1
-                    && i + 1 < lines.size()
-                    && !NO_CONTINUATION.matcher(lines.get(i + 1)).matches();
+            String line = lines.get(i);
+            first = continues ? first : line;
+            continues = ESCAPE.matcher(line).replaceAll("").endsWith("\\") && !isComment(line);
             checkThat(
-                    isComment || continues || !rest.contains("\\"),
-                    "line " + (i + 1) + " has a single backslash; write / or \\\\ in a path: " + lines.get(i));
+                    !continues || i + 1 == lines.size() || !standsAlone(lines.get(i + 1), first),
+                    "line " + (i + 1) + " ends with a backslash; remove it, or indent the line that continues it");
+            marked.append(STRAY.matcher(line).replaceAll(match -> match.group(1) == null ? MISREAD : "$0"))
+                    .append('\n');
         }
+        return marked.toString();
+    }
+
+    /** Whether a line is a comment or a setting, which a path that ends with a backslash would swallow. */
+    private static boolean standsAlone(String line, String first) {
+        return isComment(line) || (SETTING.matcher(line).matches() && indentOf(line) <= indentOf(first));
+    }
+
+    private static boolean isComment(String line) {
+        return line.matches("\\s*[#!].*");
+    }
+
+    private static int indentOf(String line) {
+        return line.length() - line.stripLeading().length();
     }
 
     private void checkThat(boolean holds, String problem) {

@@ -10,8 +10,12 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.ForkJoinPool;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -98,6 +102,22 @@ class ServiceConfigTest {
         Path file = Files.writeString(directory.resolve("marked"), "\uFEFF" + Files.readString(SHIPPED), charset);
 
         assertThat(ServiceConfig.read(file)).isEqualTo(ServiceConfig.read(SHIPPED));
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @DisplayName("is read from a named pipe, which gives its text only once")
+    void readsANamedPipe() throws Exception {
+        Path pipe = directory.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        var written = ForkJoinPool.commonPool().submit(() -> Files.write(pipe, Files.readAllBytes(SHIPPED)));
+
+        ServiceConfig config = ServiceConfig.read(pipe);
+
+        written.get();
+        assertThat(config).isEqualTo(ServiceConfig.read(SHIPPED));
     }
 
     @Test

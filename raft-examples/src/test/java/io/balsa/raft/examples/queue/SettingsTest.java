@@ -61,21 +61,35 @@ class SettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "queue\\data",
-                "queue\\users\\ada",
-                "data\\{id}",
-                "tls\\n1.pem",
-                "\\\\server\\share",
-                "data\\",
-                "data\\\n\nkey=k",
-                "data\\\n# a comment",
-                "data\\\r\nlisten.peers=a:1"
-            })
+    @ValueSource(strings = {"queue\\data", "queue\\users\\ada", "data\\{id}", "tls\\n1.pem", "\\\\server\\share"})
     void windowsPathThatWouldBeMisreadIsNamed(String path) {
-        assertThatThrownBy(() -> read("# first\ndata=" + path, UTF_8))
-                .hasMessageContaining("line 2 has a single backslash; write / or \\\\ in a path: data=");
+        assertThatThrownBy(() -> read("data=" + path, UTF_8).path("data"))
+                .hasMessageEndingWith("data has a single backslash; write / or \\\\ in a path");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data=d\\\n# a comment", "data=d\\\r\nmember.1=a:1", "  data=d\\\n  member.1=a:1"})
+    void backslashThatWouldSwallowTheNextLineIsNamed(String lines) {
+        assertThatThrownBy(() -> read("# first\n" + lines, UTF_8)).hasMessageContaining("line 2 ends with a backslash");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data=d\\", "data=d\\\n\nkey=k"})
+    void backslashThatSwallowsNothingIsDropped(String lines) throws IOException {
+        assertThat(read(lines, UTF_8).text("data")).isEqualTo("d");
+    }
+
+    @Test
+    void indentedLineContinuesAValueEvenIfItLooksLikeASetting() throws IOException {
+        Settings settings = read("receiver=http://a/?\\\n    b=1&\\\n    c=2\n", UTF_8);
+
+        assertThat(settings.text("receiver")).isEqualTo("http://a/?b=1&c=2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"note=one\\ntwo\\tthree", "owner=Ada\\'s team", "password=s3\\cret"})
+    void settingThatTheServerDoesNotReadMayHoldAnyBackslash(String line) throws IOException {
+        assertThat(read(line + "\ndata=d", UTF_8).text("data")).isEqualTo("d");
     }
 
     @ParameterizedTest
@@ -109,6 +123,7 @@ class SettingsTest {
         assertThatThrownBy(() -> settings.path("data")).hasMessageContaining("data is in quotes");
         assertThatThrownBy(() -> settings.path("key")).hasMessageContaining("lacks key");
         assertThatThrownBy(settings::members).hasMessageContaining("member.one must end with a server's id");
+        assertThatThrownBy(() -> read("member\\.1=a:1", UTF_8)).hasMessageContaining("member\\.1 has a backslash");
         assertThatThrownBy(() -> read("", UTF_8)).hasMessageContaining("the file is empty");
     }
 
