@@ -4,11 +4,13 @@ import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ApplyScope;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.Version;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JacksonModule;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
@@ -30,6 +32,11 @@ final class EmptyReferences extends JacksonModule implements Deserializers {
 
     /** The key of a reader's attribute, which says that the reader is for results. */
     static final Object RESULTS = new Object();
+
+    private static final @Nullable DeserializationFeature ABSENT_AS_NULL = Stream.of(DeserializationFeature.values())
+            .filter(feature -> feature.name().equals("USE_NULL_FOR_MISSING_REFERENCE_VALUES"))
+            .findAny()
+            .orElse(null);
 
     /** Whether this is a reference that Jackson reads from null as not empty. */
     static boolean isFilledByNull(JavaType type) {
@@ -95,7 +102,9 @@ final class EmptyReferences extends JacksonModule implements Deserializers {
 
         @Override
         public @Nullable Object getAbsentValue(DeserializationContext context) {
-            if (!isForCaller(context) && !LibraryFeature.EMPTY_REFERENCES.isActiveAt(ApplyScope.stateLevel())) {
+            boolean isActive =
+                    isForCaller(context) || LibraryFeature.EMPTY_REFERENCES.isActiveAt(ApplyScope.stateLevel());
+            if (!isActive || asksForNull(context)) {
                 return _delegatee.getAbsentValue(context);
             }
             return isFilledByNull(type) ? empty() : _delegatee.getNullValue(context);
@@ -104,6 +113,11 @@ final class EmptyReferences extends JacksonModule implements Deserializers {
         @Override
         public @Nullable Object getNullValue(DeserializationContext context) {
             return isForCaller(context) && isFilledByNull(type) ? empty() : _delegatee.getNullValue(context);
+        }
+
+        /** An application's mapper may tell an absent reference from an empty one. Jackson 3.0.0 lacks the feature. */
+        private static boolean asksForNull(DeserializationContext context) {
+            return ABSENT_AS_NULL != null && context.isEnabled(ABSENT_AS_NULL);
         }
 
         /** A state machine may decode a result that it has stored, and must do so as its other replicas do. */

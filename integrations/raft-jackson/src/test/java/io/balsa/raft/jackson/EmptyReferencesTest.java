@@ -7,6 +7,7 @@ import static io.balsa.raft.runtime.state.ValueFormat.STABLE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -98,6 +100,20 @@ final class EmptyReferencesTest {
             assertThat(codec.decode(ABSENT).body()).isEmpty();
             assertThat(codec.decode(NULL).body()).isEmpty();
         }
+    }
+
+    @Test
+    void isNullIfItIsAbsentAndTheApplicationsMapperAsksForThat() {
+        Optional<DeserializationFeature> feature = Stream.of(DeserializationFeature.values())
+                .filter(each -> each.name().equals("USE_NULL_FOR_MISSING_REFERENCE_VALUES"))
+                .findAny();
+        assumeTrue(feature.isPresent());
+        JsonMapper mapper =
+                JacksonCodec.mapperBuilder().enable(feature.orElseThrow()).build();
+
+        assertThat(JacksonCodec.of(mapper, Tree.class).decode(ABSENT).body()).isNull();
+        assertThat(JacksonCodec.of(mapper, References.class).decode(ABSENT).text())
+                .isNull();
     }
 
     @Test

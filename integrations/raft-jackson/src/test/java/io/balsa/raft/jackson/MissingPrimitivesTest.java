@@ -78,6 +78,24 @@ final class MissingPrimitivesTest {
     }
 
     @Test
+    void isNamedInTheRefusalWithItsRemedy() {
+        for (Codec<Op> codec : codecs(Op.class)) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> codec.validate(NO_CENTS))
+                    .withMessageContaining("Deposit[\"cents\"] is missing or null")
+                    .withMessageContaining("@JsonSetter(nulls = Nulls.AS_EMPTY)");
+        }
+    }
+
+    @Test
+    void isNotNamedInsideACommandWhoseResultMayHoldTheMessage() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(
+                        () -> within(5, STABLE, () -> codecs(Op.class).get(0).validate(NO_CENTS)))
+                .withMessageStartingWith("cannot decode Op: Cannot map `null`");
+    }
+
+    @Test
     void inALogOrARowIsReadAsThisJacksonReadsIt() {
         for (Codec<Op> codec : codecs(Op.class)) {
             if (JacksonVersion.FILLS_IN_PRIMITIVES) {
