@@ -59,7 +59,7 @@ public interface Environment {
 
         public static final Ending COMPLETE = new Ending(Kind.COMPLETE, "no result within the attempt timeout");
 
-        /** How a request ended. An item may have been executed only after {@code COMPLETE} or {@code BROKEN}. */
+        /** How a request ended. An item may have been executed only after {@code COMPLETE}, {@code BROKEN} or {@code STAND_IN}. */
         public enum Kind {
             COMPLETE,
             BROKEN,
@@ -68,7 +68,9 @@ public interface Environment {
             TOO_LARGE,
             UNAUTHENTICATED,
             FORBIDDEN,
-            WRONG_SERVER
+            WRONG_SERVER,
+            /** A redirect or a 404 that no endpoint wrote. A proxy may send either as its error page, after it has forwarded the request. */
+            STAND_IN
         }
     }
 }

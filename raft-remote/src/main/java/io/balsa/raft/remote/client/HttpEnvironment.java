@@ -346,7 +346,8 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                 case 403 -> Ending.Kind.FORBIDDEN;
                 case 413 -> Ending.Kind.TOO_LARGE;
                 case 410 -> Ending.Kind.NOT_SENT;
-                case 301, 302, 307, 308, 400, 404, 405, 421 -> Ending.Kind.WRONG_SERVER;
+                case 301, 302, 307, 308, 404 -> isRefused ? Ending.Kind.WRONG_SERVER : Ending.Kind.STAND_IN;
+                case 400, 405, 421 -> Ending.Kind.WRONG_SERVER;
                 default -> isRefused ? Ending.Kind.BUSY : Ending.Kind.BROKEN;
             };
         }

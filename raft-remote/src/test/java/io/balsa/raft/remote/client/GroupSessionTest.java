@@ -74,6 +74,8 @@ final class GroupSessionTest implements Environment {
         "UNKNOWN FORBIDDEN, OutcomeUnknownException, 1, 1",
         "FOREIGN FOREIGN, Applied, 1, 1",
         "UNKNOWN FOREIGN, Applied, 1, 1",
+        "STAND_IN STAND_IN, Applied, 1, 1",
+        "STAND_IN SESSION_EXPIRED, SessionExpiredException, 1, 1",
         "UNKNOWN FOREIGN SESSION_EXPIRED, SessionExpiredException, 1, 1",
         "GARBAGE, OutcomeUnknownException, 1, 1",
         "CLOSED, OutcomeUnknownException, 1, 1"
@@ -94,7 +96,11 @@ final class GroupSessionTest implements Environment {
     }
 
     @ParameterizedTest
-    @CsvSource({"FOREIGN, ProposalRefusedException", "UNKNOWN, OutcomeUnknownException"})
+    @CsvSource({
+        "FOREIGN, ProposalRefusedException",
+        "UNKNOWN, OutcomeUnknownException",
+        "STAND_IN, OutcomeUnknownException"
+    })
     void foreignAnswersUntilTheTimeoutLeaveTheOutcomeOfTheFirstAttempt(String first, String outcome) {
         script.add(first);
         script.addAll(Collections.nCopies(1000, "FOREIGN"));
@@ -195,13 +201,13 @@ final class GroupSessionTest implements Environment {
     public Runnable send(
             URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
         List<Item> items = Batch.decode(batch).items();
-        if ("FOREIGN".equals(script.peek())
+        if (("FOREIGN".equals(script.peek()) || "STAND_IN".equals(script.peek()))
                 && !items.isEmpty()
                 && SessionRequest.decode(ByteBuffer.wrap(items.get(0).payload()))
                         instanceof SessionRequest.Command command) {
-            script.remove();
+            Ending.Kind kind = script.remove().equals("FOREIGN") ? Ending.Kind.WRONG_SERVER : Ending.Kind.STAND_IN;
             commands.add(command);
-            time.in(1, () -> onEnd.accept(new Ending(Ending.Kind.WRONG_SERVER, "HTTP status 404")));
+            time.in(1, () -> onEnd.accept(new Ending(kind, "HTTP status 404")));
             return () -> {};
         }
         List<Reply> replies = new ArrayList<>();

@@ -38,7 +38,7 @@ class HttpEnvironmentTest {
             for (URI endpoint : List.of(plain, mounted, plain)) {
                 CompletableFuture<Ending> ending = new CompletableFuture<>();
                 http.send(endpoint, new byte[1], TIMEOUT_NANOS, replies -> {}, ending::complete);
-                assertThat(ending.get(30, SECONDS).kind()).isEqualTo(Ending.Kind.WRONG_SERVER);
+                assertThat(ending.get(30, SECONDS).kind()).isEqualTo(Ending.Kind.STAND_IN);
             }
         } finally {
             server.stop(0);
