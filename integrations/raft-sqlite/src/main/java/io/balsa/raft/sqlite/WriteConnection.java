@@ -37,7 +37,8 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
             "CREATE TABLE IF NOT EXISTS balsa_records (key INTEGER PRIMARY KEY, value BLOB NOT NULL)";
     static final String DELETE_RECORDS = "DELETE FROM balsa_records";
 
-    private static final int RETAINED_WAL_BYTES = 64 << 20;
+    static final int RETAINED_WAL_BYTES = 64 << 20;
+
     private static final Duration LOCK_WAIT = Duration.ofMinutes(1);
     private static final Duration LOCK_RETRY = Duration.ofMillis(1);
 
@@ -142,6 +143,15 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     /** Whether this thread is applying a batch. What it reads can reach a result, so it must see the batch's writes. */
     boolean isApplyingThread() {
         return Thread.currentThread().equals(batchThread);
+    }
+
+    boolean isInTransaction() {
+        return batchThread != null;
+    }
+
+    /** Copies the write-ahead log into the database, as far as readers allow. No transaction may be open. */
+    void checkpoint() throws SQLException {
+        Sqlite.execute(db, "PRAGMA main.wal_checkpoint(PASSIVE)");
     }
 
     /** Runs a query in the batch's transaction, under the rules of a command. */

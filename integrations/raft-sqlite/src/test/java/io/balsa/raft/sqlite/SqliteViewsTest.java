@@ -13,11 +13,13 @@ import io.balsa.raft.sqlite.jdbc.Sqlite;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -120,8 +122,11 @@ class SqliteViewsTest {
     }
 
     private void add(long amount) {
-        machine.apply(
-                new Command(1, 1, ByteBuffer.wrap(("INSERT INTO amounts VALUES (" + amount + ")").getBytes(UTF_8))));
+        execute("INSERT INTO amounts VALUES (" + amount + ")");
+    }
+
+    private void execute(String sql) {
+        machine.apply(new Command(1, 1, ByteBuffer.wrap(sql.getBytes(UTF_8))));
     }
 
     private void commit() {
@@ -203,6 +208,55 @@ class SqliteViewsTest {
             assertThat(query.get()).isOne();
         }
         assertThat(used).hasSize(ReaderPool.MAX_CONNECTIONS);
+    }
+
+    @Test
+    void waitsForEarlierQueriesOnlyIfTheLogMustStartOver() throws Exception {
+        QueryHandler view = capture();
+        reader = (db, sql) -> {
+            long total = Sqlite.number(db, sql);
+            if (began.complete(null)) {
+                mayEnd.join();
+            }
+            return total;
+        };
+        FutureTask<Long> scan = start(() -> ask(view, TOTAL));
+        began.join();
+        add(1);
+        commit();
+        assertThat(ask(view, TOTAL)).isEqualTo(2);
+
+        execute("INSERT INTO amounts VALUES (zeroblob(" + LogGaps.MIN_LIMIT_BYTES + "))");
+        execute("DELETE FROM amounts WHERE typeof(amount) = 'blob'");
+        commit();
+        FutureTask<Long> next = new FutureTask<>(() -> ask(view, TOTAL));
+        Thread thread = new Thread(next);
+        thread.start();
+        await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+        add(1); // commands go on
+        commit();
+        mayEnd.complete(null);
+
+        assertThat(scan.get()).isOne();
+        assertThat(next.get()).isEqualTo(3);
+        add(1);
+        commit();
+        assertThat(Files.size(directory.resolve("db-wal"))).isLessThanOrEqualTo(WriteConnection.RETAINED_WAL_BYTES);
+    }
+
+    @Test
+    void makesNoSecondGapUntilTheLogHasDoubledOrShrunk() throws IOException {
+        LogGaps gaps = new LogGaps(directory.resolve("other"));
+        List<Long> due = new ArrayList<>();
+
+        try (RandomAccessFile log = new RandomAccessFile(directory + "/other-wal", "rw")) {
+            for (long mebibytes : new long[] {128, 129, 130, 258, 259, 64, 129}) {
+                log.setLength(mebibytes << 20);
+                gaps.beforeQuery(() -> due.add(mebibytes));
+            }
+        }
+
+        assertThat(due).containsExactly(129L, 259L, 129L);
     }
 
     @Test
