@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -268,6 +269,27 @@ class TableViewsTest {
 
         assertThat(query.get()).isEqualTo("1");
         assertThat(gauge.get()).isEqualTo(2);
+    }
+
+    @Test
+    void gaugeGetsTheCurrentSizeBesideAQuery() throws Exception {
+        FutureTask<String> query = holdQuery();
+        propose(() -> left.remove(0L)).join();
+
+        assertThat(left.size()).isEqualTo(ROWS - 1);
+
+        mayEnd.complete(null);
+        assertThat(query.get()).isEqualTo("1");
+    }
+
+    @Test
+    void workerOfAQuerysParallelStreamCannotReadTheCurrentSize() {
+        QueryHandler view = capture();
+        CompletableFuture<Long> size = new CompletableFuture<>();
+        ForkJoinPool workers = ForkJoinPool.commonPool();
+        Supplier<Long> query = () -> size.completeAsync(left::size, workers).join();
+
+        assertThatThrownBy(() -> ask(view, query)).hasMessageContaining("only the query's own thread sees its view");
     }
 
     @Test
