@@ -38,11 +38,15 @@ final class QueryViewsTest {
         Runnable duringNextQuery = () -> {};
         Runnable duringCapture = () -> {};
         int captures;
+        boolean declines;
 
         @Override
         public Optional<QueryHandler> captureView() {
             duringCapture.run();
             captures++;
+            if (declines) {
+                return Optional.empty();
+            }
             long captured = sum;
             return Optional.of(query -> {
                 queryLevels.add(ApplicationLevel.current());
@@ -163,6 +167,21 @@ final class QueryViewsTest {
 
         assertThat(database(leader).captures).isEqualTo(2);
         assertThat(answer(leader, ReadPolicy.LOCAL)).isCompletedWithValue(4L);
+    }
+
+    @Test
+    void stateMachineWithoutAViewIsAskedAgainOnlyAfterAChange() {
+        database(leader).declines = true;
+        for (int i = 0; i < 3; i++) {
+            assertThat(answer(leader, ReadPolicy.LOCAL)).isCompletedWithValue(1L);
+        }
+        assertThat(database(leader).captures).isOne();
+
+        database(leader).declines = false;
+        add(1);
+
+        assertThat(answer(leader, ReadPolicy.LOCAL)).isCompletedWithValue(2L);
+        assertThat(database(leader).queryLevels).hasSize(1);
     }
 
     @Test
