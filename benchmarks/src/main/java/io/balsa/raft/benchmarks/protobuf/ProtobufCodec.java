@@ -1,6 +1,7 @@
 package io.balsa.raft.benchmarks.protobuf;
 
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
@@ -12,12 +13,15 @@ import io.balsa.raft.typed.Protocol;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Encodes messages deterministically, and refuses to decode what this build's schema does not know. */
 public final class ProtobufCodec<M extends Message> implements Codec<M> {
 
     private final Parser<M> parser;
+    private final Map<Descriptor, FieldDescriptor[]> nestedFields = new ConcurrentHashMap<>();
 
     private ProtobufCodec(Parser<M> parser) {
         this.parser = parser;
@@ -73,25 +77,33 @@ public final class ProtobufCodec<M extends Message> implements Codec<M> {
     }
 
     /** A node that ignored a new field would apply the command differently from the nodes that know the field. */
-    private static void requireKnown(Object value) {
+    private void requireKnown(Object value) {
         if (value instanceof Message message) {
-            var unknown = message.getUnknownFields().asMap();
-            if (!unknown.isEmpty()) {
-                throw new IllegalArgumentException(
-                        message.getDescriptorForType().getFullName() + " has unknown fields " + unknown.keySet());
+            Descriptor type = message.getDescriptorForType();
+            if (message.getUnknownFields().getSerializedSize() > 0) {
+                var numbers = message.getUnknownFields().asMap().keySet();
+                throw new IllegalArgumentException(type.getFullName() + " has unknown fields " + numbers);
             }
-            for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-                boolean isScalar = field.getJavaType() != JavaType.MESSAGE && field.getJavaType() != JavaType.ENUM;
-                if (!isScalar && (field.isRepeated() || message.hasField(field))) {
+            for (FieldDescriptor field : nestedFields.computeIfAbsent(type, ProtobufCodec::messagesAndEnums)) {
+                if (field.isRepeated()) {
+                    List<?> elements = (List<?>) message.getField(field);
+                    for (int i = 0; i < elements.size(); i++) {
+                        requireKnown(elements.get(i));
+                    }
+                } else if (message.hasField(field)) {
                     requireKnown(message.getField(field));
                 }
             }
-        } else if (value instanceof List<?> values) {
-            values.forEach(ProtobufCodec::requireKnown);
         } else if (value instanceof EnumValueDescriptor constant
                 && constant.getType().findValueByNumber(constant.getNumber()) == null) {
             throw new IllegalArgumentException(
                     constant.getType().getFullName() + " has no value " + constant.getNumber());
         }
+    }
+
+    private static FieldDescriptor[] messagesAndEnums(Descriptor type) {
+        return type.getFields().stream()
+                .filter(field -> field.getJavaType() == JavaType.MESSAGE || field.getJavaType() == JavaType.ENUM)
+                .toArray(FieldDescriptor[]::new);
     }
 }
