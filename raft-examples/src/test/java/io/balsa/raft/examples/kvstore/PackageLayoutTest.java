@@ -42,7 +42,8 @@ final class PackageLayoutTest {
                         entry("load", List.of("support")),
                         entry("report", List.of("measure")),
                         entry("coordination", List.of("support", "load")),
-                        entry("service", List.of("load")),
+                        entry("protobuf", List.of()),
+                        entry("service", List.of("load", "protobuf")),
                         entry("node", List.of("support", "measure", "load", "coordination", "service")),
                         entry("database", List.of("support", "measure", "load", "report", "node")),
                         entry(
