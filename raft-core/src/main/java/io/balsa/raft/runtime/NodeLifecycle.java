@@ -442,9 +442,12 @@ final class NodeLifecycle {
     /** Why the node has refused a request. If it runs now, its start has ended since the refusal. */
     NodeStoppedException notRunning() {
         Failure first = failure.get();
-        return first == null
-                ? new NodeStoppedException(hasStopped() ? "the node is closed" : NotStarted.MESSAGE)
-                : new NodeStoppedException("the node has stopped after a failure" + failureLocation(), first.cause);
+        if (first != null) {
+            return new NodeStoppedException("the node has stopped after a failure" + failureLocation(), first.cause);
+        }
+        return hasStopped()
+                ? new NodeStoppedException("the node is closed")
+                : NotStarted.mark(new NodeStoppedException("the node was not started"));
     }
 
     private String failureLocation() {
