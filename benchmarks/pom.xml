@@ -16,9 +16,10 @@
     <executable.name>benchmarks</executable.name>
     <executable.main>io.balsa.raft.benchmarks.Benchmarks</executable.main>
     <bundled.libraries>hdrhistogram/ jackson/ jmh/ picocli/ protobuf-java/ slf4j/</bundled.libraries>
-    <!-- Of protoc and the runtime, which must not be older. docs/guides/protobuf.md shows this module's settings. -->
+    <!-- The version of both protoc and the runtime, which must not be older than protoc.
+         docs/guides/protobuf.md shows this module's settings. -->
     <protobuf.version>4.33.0</protobuf.version>
-    <!-- Programs, not libraries: nobody depends on them. -->
+    <!-- These are programs, not libraries, so they are not published. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>

@@ -59,7 +59,7 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <configuration>
             <legacyMode>true</legacyMode>
-            <!-- A program: of its Java types, only these are API. -->
+            <!-- This module is a program, and only these of its Java types are API. -->
             <sourceFileIncludes>
               <include>io/balsa/raft/cli/ClientOptions.java</include>
               <include>io/balsa/raft/cli/MainCommand.java</include>

@@ -16,7 +16,7 @@
     <executable.name>kvstore</executable.name>
     <executable.main>io.balsa.raft.examples.kvstore.KvStoreMain</executable.main>
     <bundled.libraries>hdrhistogram/ jackson/ latencyutils/ logback/ micrometer/ netty/ picocli/ prometheus/ protobuf/ slf4j/</bundled.libraries>
-    <!-- Programs, not libraries: nobody depends on them. -->
+    <!-- These are programs, not libraries, so they are not published. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>

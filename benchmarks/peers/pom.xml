@@ -17,7 +17,7 @@
     <executable.name>peers</executable.name>
     <executable.main>io.balsa.raft.benchmarks.Benchmarks</executable.main>
     <ratis.version>3.3.0</ratis.version>
-    <!-- Programs, not libraries: nobody depends on them. -->
+    <!-- These are programs, not libraries, so they are not published. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>

@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Without a parent: who imports this must not get the versions of our tests' and examples' libraries with it. -->
+  <!-- This POM has no parent, so that importing it does not pin the libraries that Balsa's tests and examples use. -->
   <groupId>io.balsa</groupId>
   <artifactId>raft-bom</artifactId>
   <version>0.1.0-SNAPSHOT</version>
