@@ -42,7 +42,10 @@ class StockFragmentsTest {
 
         var stock = Stock.PROTOCOL.client(node);
         node.onLeadership(term -> {
-            var unused = stock.proposeInTerm(term, new Stock.Change("apples", 1));
+            stock.proposeInTerm(term, new Stock.Change("apples", 1)).exceptionally(failure -> {
+                System.err.println("Restocking in term " + term + " failed: " + failure);
+                return false;
+            });
         });
 
         await().until(() -> Stock.PROTOCOL.client(cluster).read("apples").join() > 0);
