@@ -151,21 +151,21 @@ final class AdvancedFeatures {
                 .read(ReadPolicy.LOCAL, leader.status().appliedIndex(), fourth.state()::total)
                 .get();
         long received = fourth.node().metrics().snapshots().received();
-        show("compaction", received == 1 && total == COMMANDS, "server 4 caught up from a snapshot");
+        show("compaction", received == 1 && total == COMMANDS, "node 4 caught up from a snapshot");
         // The leader refuses to promote a learner until it knows that the learner has caught up.
         until(
-                "server 4 has no replication lag",
+                "node 4 has no replication lag",
                 () -> leader.members().stream()
                         .anyMatch(member ->
                                 member.id().equals(fourth.id()) && member.lag().equals(OptionalLong.of(0))));
         Membership after = leader.membership().promote(4).get();
         boolean promoted = before.isLearner(fourth.id()) && after.isVoter(fourth.id());
-        show("learner", promoted, "server 4 caught up and became a voter");
+        show("learner", promoted, "node 4 caught up and became a voter");
     }
 
     private void transfer() throws InterruptedException, ExecutionException {
         NodeId next = cluster.leader().node().transferLeadership(4).get();
-        show("leadership transfer", next.equals(NodeId.of(4)), "server 4 leads, without an election timeout");
+        show("leadership transfer", next.equals(NodeId.of(4)), "node 4 leads, without an election timeout");
     }
 
     private void removal() throws InterruptedException, ExecutionException {

@@ -31,7 +31,7 @@ public final class Cluster<S extends StateMachine> implements AutoCloseable {
 
         @Override
         public String toString() {
-            return "server " + id().value();
+            return "node " + id().value();
         }
     }
 
@@ -50,13 +50,13 @@ public final class Cluster<S extends StateMachine> implements AutoCloseable {
 
     /** Waits for a leader. */
     public Server<S> leader() {
-        return find("a server leads", server -> server.node().status().isLeader());
+        return find("a node leads", server -> server.node().status().isLeader());
     }
 
     /** Waits for a leader, and returns another server. */
     public Server<S> follower() {
         leader();
-        return find("a server follows", server -> !server.node().status().isLeader());
+        return find("a node follows", server -> !server.node().status().isLeader());
     }
 
     private Server<S> find(String goal, Predicate<Server<S>> wanted) {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "three-node-cluster",
         mixinStandardHelpOptions = true,
-        description = "Runs three servers in one process. Exits with 0 if the self-test passes, otherwise 1.")
+        description = "Runs three nodes in one process. Exits with 0 if the self-test passes, otherwise 1.")
 final class ThreeNodeCluster implements Callable<Integer> {
 
     private static final int ATTEMPTS = 5;

@@ -76,7 +76,7 @@ final class Simple implements StateMachine {
     /** Runs on the subscription's own thread, so it may block. */
     private static void onEvent(RaftNode node, RaftEvent event) {
         if (event instanceof RoleEvent.LeaderElected elected) {
-            System.out.println("server " + elected.leader().value() + " leads in term " + elected.term());
+            System.out.println("node " + elected.leader().value() + " leads in term " + elected.term());
             if (elected.leader().equals(event.nodeId())) {
                 writeTenKeys(node);
             }

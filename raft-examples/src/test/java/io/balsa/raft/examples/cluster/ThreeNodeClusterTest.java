@@ -28,7 +28,7 @@ class ThreeNodeClusterTest {
             assertThat(process.exitCode()).as(process.log()).isZero();
             assertThat(process.output())
                     .contains(
-                            "server 3 has exactly the 100 texts",
+                            "node 3 has exactly the 100 texts",
                             "is stopped",
                             "exactly the 200 texts",
                             "All checks passed.")

@@ -45,7 +45,7 @@ class SimpleTest {
 
         single.awaitLines(10, "applied");
 
-        assertThat(single.output()).contains("server 1 leads", "applied key0=value0", "applied key9=value9");
+        assertThat(single.output()).contains("node 1 leads", "applied key0=value0", "applied key9=value9");
     }
 
     @Tag("long")

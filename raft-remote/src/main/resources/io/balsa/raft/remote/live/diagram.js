@@ -71,7 +71,7 @@ export class Diagram {
   }
 
   describe(ids) {
-    const words = ids.map((id) => `Server ${id}: ${this.circles.get(id).role.textContent}`
+    const words = ids.map((id) => `Node ${id}: ${this.circles.get(id).role.textContent}`
       + (this.cluster.isCutOff(id) ? ", partitioned" : "")).join(". ");
     if (this.svg.getAttribute("aria-label") !== words) this.svg.setAttribute("aria-label", words);
   }

@@ -47,30 +47,30 @@ export class Events {
 
   sentence({ node, name, level, time, fields }) {
     if (WITHOUT_WORTH.has(name)) return "";
-    const who = `Server ${node}`;
+    const who = `Node ${node}`;
     if (level === "person") {
       if (name === "written") return `You wrote ${fields.key} = ${fields.value}: entry ${fields.index}, in ${millis(fields.duration)}`;
-      if (["pause", "kill", "cut"].includes(name)) this.disturbed = { time, words: `server ${node} was ${{ pause: "paused", kill: "killed", cut: "partitioned" }[name]}` };
-      return `${PERSONS[name] ?? name} server ${node}`;
+      if (["pause", "kill", "cut"].includes(name)) this.disturbed = { time, words: `node ${node} was ${{ pause: "paused", kill: "killed", cut: "partitioned" }[name]}` };
+      return `${PERSONS[name] ?? name} node ${node}`;
     }
     switch (name) {
       case "state_changed": return fields.old_state === "LEADER" ? `${who} steps down`
         : fields.new_state === "PRE_CANDIDATE" ? `${who} starts a pre-vote` : "";
       case "leader_changed": // in the demonstration, the winner reports it
         return this.cluster.page.mode === "server" && fields.new_leader && fields.new_leader !== node
-          ? `${who} follows server ${fields.new_leader}` : "";
+          ? `${who} follows node ${fields.new_leader}` : "";
       case "election_started": return `${who} starts an election in term ${fields.term}`;
       case "election_won": return `${who} leads term ${fields.term}, with ${fields.vote_count} votes${this.since(time)}`;
       case "election_lost": return `${who} loses the election in term ${fields.term}: ${fields.reason}`;
-      case "vote_granted": return fields.candidate_id === node ? "" : `${who} votes for server ${fields.candidate_id} in term ${fields.term}`;
-      case "vote_denied": return `${who} refuses its vote to server ${fields.candidate_id}: ${fields.reason}`;
+      case "vote_granted": return fields.candidate_id === node ? "" : `${who} votes for node ${fields.candidate_id} in term ${fields.term}`;
+      case "vote_denied": return `${who} refuses its vote to node ${fields.candidate_id}: ${fields.reason}`;
       case "node_started": return `${who} has started`;
       case "node_stopped": return `${who} has stopped`;
       case "snapshot_created": return `${who} has a snapshot up to entry ${fields.index}`;
       case "snapshot_applied": return `${who} was restored from a snapshot up to entry ${fields.index}`;
-      case "member_added": return `${who}: server ${fields.member_id} was added`;
-      case "member_removed": return `${who}: server ${fields.member_id} was removed`;
-      case "member_decision": return `${who} decides to ${fields.action} server ${fields.member_id}: ${fields.reason}`;
+      case "member_added": return `${who}: node ${fields.member_id} was added`;
+      case "member_removed": return `${who}: node ${fields.member_id} was removed`;
+      case "member_decision": return `${who} decides to ${fields.action} node ${fields.member_id}: ${fields.reason}`;
       case "warning": return `${who}: ${fields.message}`;
       case "error": return `${who}: ${fields.error}`;
       default: return "";

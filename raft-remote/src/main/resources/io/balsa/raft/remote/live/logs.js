@@ -6,8 +6,8 @@ const ACTIONS = {
   pause: { label: "Pause", title: "suspends the process" },
   continue: { label: "Resume", title: "resumes the process" },
   kill: { label: "Kill", title: "kills the process" },
-  restart: { label: "Restart", title: "restarts the server with its data" },
-  cut: { label: "Partition", title: "drops all messages to and from the server" },
+  restart: { label: "Restart", title: "restarts the node with its data" },
+  cut: { label: "Partition", title: "drops all messages to and from the node" },
   heal: { label: "Reconnect", title: "heals the partition" },
 };
 
@@ -42,7 +42,7 @@ export class Logs {
     article.dataset.server = id;
     const head = article.appendChild(element("div", "row-head"));
     const title = head.appendChild(element("h3"));
-    title.append(`Server ${id} `);
+    title.append(`Node ${id} `);
     const role = title.appendChild(element("span", "role"));
     const buttons = head.appendChild(element("div", "buttons"));
     const cells = article.appendChild(element("div", "cells"));
@@ -95,7 +95,7 @@ export class Logs {
       }
       this.drawCell(id, node, index, cell);
     }
-    const words = `Log of server ${id}: ${numbersOf(node, this.cluster.page.self)}`;
+    const words = `Log of node ${id}: ${numbersOf(node, this.cluster.page.self)}`;
     if (row.cells.getAttribute("aria-label") !== words) row.cells.setAttribute("aria-label", words);
   }
 
@@ -126,7 +126,7 @@ export class Logs {
         button.dataset.do = action;
         button.textContent = ACTIONS[action].label;
         button.title = ACTIONS[action].title;
-        button.setAttribute("aria-label", `${ACTIONS[action].label} server ${id}`);
+        button.setAttribute("aria-label", `${ACTIONS[action].label} node ${id}`);
       }
       button.disabled = action === "pause" && condition !== "running";
     });
@@ -142,8 +142,8 @@ export class Logs {
 
 function numbersOf(node, self) {
   if (!node) return "no status yet";
-  if (node.last === undefined) return `server ${self} does not know its log`;
-  if (node.applied === undefined) return `${node.last} entries, ${node.lag} behind, according to server ${self}`;
+  if (node.last === undefined) return `node ${self} does not know its log`;
+  if (node.applied === undefined) return `${node.last} entries, ${node.lag} behind, according to node ${self}`;
   return `${node.last} entries, ${node.commit} committed, ${node.applied} applied`;
 }
 

@@ -18,8 +18,8 @@ const takes = {
     events.clear();
     cluster.page = message;
     const isDemo = message.mode === "demo";
-    setText("whose", isDemo ? "demonstration" : `cluster ${message.cluster}, as server ${message.self} sees it`);
-    document.title = isDemo ? "Balsa demonstration" : `Balsa: server ${message.self}`;
+    setText("whose", isDemo ? "demonstration" : `cluster ${message.cluster}, as node ${message.self} sees it`);
+    document.title = isDemo ? "Balsa demonstration" : `Balsa: node ${message.self}`;
     document.body.dataset.mode = message.mode;
     document.body.dataset.electionTimeoutMillis = message.electionTimeoutMillis ?? "";
     find("write").hidden = !isDemo;
@@ -84,31 +84,31 @@ function drawVerdict() {
 /** How the cluster is, in two sentences. */
 function judge() {
   const ids = cluster.ids;
-  if (ids.length === 0) return ["Waiting for the servers", ""];
+  if (ids.length === 0) return ["Waiting for the nodes", ""];
   const present = ids.filter((id) => cluster.takesPart(id));
   const absent = ids.filter((id) => !cluster.takesPart(id))
-    .map((id) => `Server ${id} is ${cluster.isCutOff(id) && cluster.condition(id) === "running" ? "partitioned" : cluster.condition(id)}.`);
+    .map((id) => `Node ${id} is ${cluster.isCutOff(id) && cluster.condition(id) === "running" ? "partitioned" : cluster.condition(id)}.`);
   if (cluster.page.mode === "server") return judgeAsServer(cluster.page.self, absent);
   const majority = Math.floor(ids.length / 2) + 1;
   const leader = cluster.leader;
   if (present.length < majority) {
-    return ["No quorum", `${absent.join(" ")} Nothing can be written until ${majority} of ${ids.length} servers are connected.`];
+    return ["No quorum", `${absent.join(" ")} Nothing can be written until ${majority} of ${ids.length} nodes are connected.`];
   }
   if (leader) {
-    const rest = absent.length ? `${absent.join(" ")} ${present.length} of ${ids.length} form a quorum.` : `All ${ids.length} servers are active.`;
-    return [`Server ${leader} leads term ${cluster.nodes.get(leader).term}`, rest];
+    const rest = absent.length ? `${absent.join(" ")} ${present.length} of ${ids.length} form a quorum.` : `All ${ids.length} nodes are active.`;
+    return [`Node ${leader} leads term ${cluster.nodes.get(leader).term}`, rest];
   }
   const candidate = present.find((id) => cluster.role(id) === "candidate");
-  return ["No leader", `${absent.join(" ")} ${candidate ? `Server ${candidate} is a candidate.`
+  return ["No leader", `${absent.join(" ")} ${candidate ? `Node ${candidate} is a candidate.`
     : "An election starts after the election timeout."}`];
 }
 
 /** A server knows who leads, and little of the others. */
 function judgeAsServer(self, absent) {
   const { leader, term, problems } = cluster.nodes.get(self) ?? {};
-  if (cluster.condition(self) === "stopped") return [`Server ${self} is stopped`, problems.join("; ")];
-  return [leader ? `Server ${leader} leads term ${term}` : `Server ${self} knows no leader`,
-    absent.join(" ") || "All servers are active."];
+  if (cluster.condition(self) === "stopped") return [`Node ${self} is stopped`, problems.join("; ")];
+  return [leader ? `Node ${leader} leads term ${term}` : `Node ${self} knows no leader`,
+    absent.join(" ") || "All nodes are active."];
 }
 
 async function order(wish) {

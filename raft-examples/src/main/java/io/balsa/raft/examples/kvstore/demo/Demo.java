@@ -38,7 +38,7 @@ final class Demo {
 
     /** Runs the scenario, and returns whether all checks passed. */
     boolean run() throws IOException {
-        out.accept("@|bold Balsa: three servers, three processes, real files, HTTP on loopback|@");
+        out.accept("@|bold Balsa: three nodes, three processes, real files, HTTP on loopback|@");
         out.accept("election timeout " + ELECTION_TIMEOUT.toMillis() + " ms, files in " + directory);
         String classPath = System.getProperty("java.class.path");
         try (LocalCluster cluster = new LocalCluster(directory, classPath, SERVERS, ELECTION_TIMEOUT)) {
@@ -61,9 +61,7 @@ final class Demo {
         cluster.startAll();
         boolean hasLeader = LocalCluster.await(PATIENCE, () -> cluster.leader() != 0);
         long leader = cluster.leader();
-        check(
-                hasLeader,
-                "the servers are up and server " + leader + " leads, " + since(startNanos) + " after the start");
+        check(hasLeader, "the nodes are up and node " + leader + " leads, " + since(startNanos) + " after the start");
         if (!hasLeader) {
             return;
         }
@@ -83,7 +81,7 @@ final class Demo {
                     written,
                     load.acknowledgedCount() + " writes acknowledged to " + WRITERS + " clients in "
                             + since(startNanos));
-            out.accept("   @|bold,red kill -9|@ server " + leader + ", the leader, while the clients keep writing");
+            out.accept("   @|bold,red kill -9|@ node " + leader + ", the leader, while the clients keep writing");
             load.watch();
             cluster.kill(leader);
             Optional<Duration> gap = load.awaitFirst(PATIENCE);
@@ -91,8 +89,8 @@ final class Demo {
                     gap.map(time -> time.toMillis() + " ms after the kill").orElse("never");
             check(gap.isPresent(), "failover: the next write was acknowledged " + after);
             long successor = cluster.leader();
-            check(successor != leader && successor != 0, "server " + successor + " leads now");
-            check(load.awaitMore(WRITES, PATIENCE), "writes continue on two of three servers");
+            check(successor != leader && successor != 0, "node " + successor + " leads now");
+            check(load.awaitMore(WRITES, PATIENCE), "writes continue on two of three nodes");
             return load.finish();
         }
     }
@@ -101,14 +99,14 @@ final class Demo {
         heading("Read everything back");
         for (long id = 1; id <= SERVERS; id++) {
             if (id != dead) {
-                readAll(cluster.client(id), acknowledged, KvClient::get, "linearizable, from server " + id);
+                readAll(cluster.client(id), acknowledged, KvClient::get, "linearizable, from node " + id);
             }
         }
     }
 
     private void restartKilledServer(LocalCluster cluster, long dead, Map<String, String> acknowledged)
             throws IOException {
-        heading("Restart server " + dead);
+        heading("Restart node " + dead);
         long committed = cluster.allStats().values().stream()
                 .mapToLong(stats -> stats.path("commitIndex").asLong(0))
                 .max()
@@ -147,7 +145,7 @@ final class Demo {
         Map<Long, JsonNode> all = cluster.allStats();
         all.forEach((id, stats) -> out.accept(String.format(
                 Locale.ROOT,
-                "   @|faint server %d: %-9s term %s, committed %s, applied %s|@",
+                "   @|faint node %d: %-9s term %s, committed %s, applied %s|@",
                 id,
                 stats.path("role").asString(""),
                 stats.path("term").asString(""),

@@ -18,11 +18,11 @@ import picocli.CommandLine.Option;
 /** {@code kvstore demo}: shows that killing the leader loses no acknowledged write. */
 @Command(
         name = "demo",
-        description = "Runs three local servers, kills the leader under load, and checks that no acknowledged"
+        description = "Runs three local nodes, kills the leader under load, and checks that no acknowledged"
                 + " write is lost. Takes about 30 seconds. With --serve, you inject the faults from a browser.")
 public final class DemoCommand extends Subcommand {
 
-    @Option(names = "--keep", description = "Keep the servers' files.")
+    @Option(names = "--keep", description = "Keep the nodes' files.")
     private boolean keep;
 
     @Option(names = "--json", description = "Print the result as JSON, and progress to standard error.")
@@ -33,7 +33,7 @@ public final class DemoCommand extends Subcommand {
             arity = "0..1",
             fallbackValue = "127.0.0.1:0",
             paramLabel = "HOST:PORT",
-            description = "Serve a page to write to, pause, kill and partition the servers, until Ctrl-C. It has no"
+            description = "Serve a page to write to, pause, kill and partition the nodes, until Ctrl-C. It has no"
                     + " authentication (default: ${FALLBACK-VALUE}, any free port).")
     private @Nullable Endpoint serve;
 
@@ -56,7 +56,7 @@ public final class DemoCommand extends Subcommand {
             if (passed && !keep) {
                 Directories.delete(directory);
             } else {
-                out.println("Server files and logs are in " + directory);
+                out.println("The nodes' files and logs are in " + directory);
             }
         }
         if (json) {
@@ -68,7 +68,7 @@ public final class DemoCommand extends Subcommand {
     private void serve(Endpoint address, Path directory, PrintWriter out) throws IOException {
         LiveDemo demo = LiveDemo.start(address, directory);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(demo, directory), "kv-demo-shutdown"));
-        out.println(Ansi.AUTO.string("Three servers are running. The live page is at @|bold " + demo.address() + "|@"));
+        out.println(Ansi.AUTO.string("Three nodes are running. The live page is at @|bold " + demo.address() + "|@"));
         out.println("Ctrl-C stops them." + (keep ? " Their files and logs are in " + directory : ""));
         out.flush();
         demo.closed().join();

@@ -93,7 +93,7 @@ final class DemoServers implements AutoCloseable {
     synchronized void applyAction(long id, String action) throws RefusedException {
         Server server = servers.get(id);
         if (server == null) {
-            throw new RefusedException("there is no server " + id);
+            throw new RefusedException("there is no node " + id);
         }
         try {
             switch (action) {
@@ -121,13 +121,13 @@ final class DemoServers implements AutoCloseable {
                 default -> throw new RefusedException("unknown action '" + action + "'");
             }
         } catch (IOException e) {
-            throw new RefusedException("server " + id + ": " + e.getMessage());
+            throw new RefusedException("node " + id + ": " + e.getMessage());
         }
     }
 
     private static void require(boolean possible, long id, Server server) throws RefusedException {
         if (!possible) {
-            throw new RefusedException("server " + id + " is " + name(server.condition));
+            throw new RefusedException("node " + id + " is " + name(server.condition));
         }
     }
 

@@ -268,13 +268,13 @@ public final class LocalCluster implements AutoCloseable {
                 start(id, joins);
             }
         }
-        throw new IOException("server " + id + " failed to start; its output: "
+        throw new IOException("node " + id + " failed to start; its output: "
                 + Files.readString(logOf(id)).strip());
     }
 
     /** Returns the process of a started server. */
     public Process process(long id) {
-        return Objects.requireNonNull(running.get(id), () -> "server " + id + " was never started");
+        return Objects.requireNonNull(running.get(id), () -> "node " + id + " was never started");
     }
 
     private boolean isAlive(long id) {
@@ -313,7 +313,7 @@ public final class LocalCluster implements AutoCloseable {
         // Slim Linux images have kill only as a part of the shell, and Windows has no such signals.
         Path shell = Path.of("/bin/sh");
         if (!shell.isAbsolute() || !Files.isExecutable(shell)) {
-            throw new IOException("this system cannot pause a process; partition the server instead");
+            throw new IOException("this system cannot pause a process; partition the node instead");
         }
         Process kill = new ProcessBuilder(
                         shell.toString(),
@@ -322,7 +322,7 @@ public final class LocalCluster implements AutoCloseable {
                 .start();
         int exitCode = kill.onExit().join().exitValue();
         if (exitCode != 0) {
-            throw new IOException("kill -" + name + " of server " + id + " ended with " + exitCode);
+            throw new IOException("kill -" + name + " of node " + id + " ended with " + exitCode);
         }
     }
 

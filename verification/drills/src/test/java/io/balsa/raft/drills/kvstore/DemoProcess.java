@@ -14,7 +14,7 @@ record DemoProcess(ChildProcess process) implements AutoCloseable {
 
     /** Waits until the demo has printed the address of its page. */
     URI address() {
-        process.awaitLines(1, "Three servers are running");
+        process.awaitLines(1, "Three nodes are running");
         return URI.create(process.output().replaceFirst("(?s).*?(http://\\S+/).*", "$1"));
     }
 

@@ -68,11 +68,11 @@ class LivePageIT {
                         .put("a", new byte[1]);
 
                 page.one("[data-server='1'][data-role=stopped]");
-                assertThat(page.one("#reason").getText()).contains("Server 1 is stopped.");
+                assertThat(page.one("#reason").getText()).contains("Node 1 is stopped.");
             }
             try (PageDriver page = new PageDriver(cluster.clients().get(0).resolve(ServerPage.PATH))) {
                 page.one("[data-server='1'][data-role=stopped]");
-                assertThat(page.one("#verdict").getText()).isEqualTo("Server 1 is stopped");
+                assertThat(page.one("#verdict").getText()).isEqualTo("Node 1 is stopped");
                 assertThat(page.one("#reason").getText()).contains("a bug in apply");
             }
         }
