@@ -3,7 +3,7 @@ package io.balsa.raft.core;
 /**
  * Measures how long a leader has had entries that it cannot commit, although heartbeats get through (ADR 160). A large message on a thin
  * link looks the same until it arrives, so the time that such a link needs for the message does not count. A follower that
- * reports a full or stalled disk is not waiting for its link, so the messages to that follower excuse nothing.
+ * reports a full or stalled disk is not waiting for its link, so the messages to that follower earn no extra time.
  */
 final class CommitStall {
 
@@ -13,7 +13,7 @@ final class CommitStall {
     private final RaftCore core;
     private final Replicator replicator;
     private final SuccessorRanking reports;
-    private long reached;
+    private long previousProgress;
     private long waitedNanos;
     private long sendingNanos;
 
@@ -26,22 +26,25 @@ final class CommitStall {
     /** Counts heartbeats instead of time, so that a pause of this process is no stall. */
     void onHeartbeat() {
         RaftLog log = core.log();
-        long sum = 0; // rises whenever a voter gets closer to the first uncommitted entry
+        // Only a change of this sum of indexes matters. It rises when the commit index does, or when a voter gets
+        // closer to the first uncommitted entry.
+        long progress = log.commitIndex();
         long largestBytes = 0;
-        boolean excused = log.commitIndex() == log.lastIndex();
+        boolean hasUncommittedEntries = log.commitIndex() != log.lastIndex();
+        boolean isSendingSnapshot = false; // a voter's match index does not move until it has the whole snapshot
         for (Progress follower : replicator.followers()) {
             if (log.membership().isVoter(follower.id()) && isResponsive(follower)) {
                 if (canStore(follower)) {
-                    excused |= follower.mode() == Progress.Mode.SNAPSHOT;
+                    isSendingSnapshot |= follower.mode() == Progress.Mode.SNAPSHOT;
                     largestBytes = Math.max(largestBytes, follower.largestMessageBytes());
                 }
-                sum += Math.min(follower.matchIndex(), log.commitIndex() + 1);
+                progress += Math.min(follower.matchIndex(), log.commitIndex() + 1);
             }
         }
-        sum += log.commitIndex();
-        waitedNanos = excused || sum != reached ? 0 : waitedNanos + core.heartbeatIntervalNanos();
+        boolean isStalled = hasUncommittedEntries && !isSendingSnapshot && progress == previousProgress;
+        waitedNanos = isStalled ? waitedNanos + core.heartbeatIntervalNanos() : 0;
         sendingNanos = largestBytes * THIN_LINK_BYTE_NANOS;
-        reached = sum;
+        previousProgress = progress;
     }
 
     private boolean canStore(Progress follower) {

@@ -71,12 +71,12 @@ public final class InitialSnapshot {
 
     /** Applies a real bootstrap entry, so that levels, history id and result hash begin as in any other cluster. */
     private static List<SnapshotContent.Captured> libraryState(Levels levels) {
-        History history = new History(new SecureRandom().nextLong() | 1, false, List.of());
-        GroupState group = new GroupState(levels, history, true, Collections.emptySortedMap());
+        History history = History.of(new SecureRandom().nextLong() | 1); // never 0, which means no history
+        GroupState group = new GroupState(levels, history, /* confirmed= */ true, Collections.emptySortedMap());
         ReplicatedState state = new ReplicatedState(
-                command -> new byte[0],
-                new ResultHashes(1, new Quarantine(0), checkpoint -> {}),
-                new SupportedLevels(levels.library(), 1, levels.application()),
+                command -> new byte[0], // never called: the only entry is a no-op
+                new ResultHashes(/* interval= */ 1, new Quarantine(/* firstLife= */ 0), checkpoint -> {}),
+                new SupportedLevels(levels.library(), /* minApplication= */ 1, levels.application()),
                 SessionLimits.STANDARD);
         var unused = state.apply(EntryRun.of(new LogEntry(FIRST, EntryKind.NO_OP, group.encode())), FIRST.index());
         return state.capture();

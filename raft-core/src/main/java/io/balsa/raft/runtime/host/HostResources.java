@@ -27,6 +27,9 @@ record HostResources(
 
     static HostResources of(HostParts parts, Seams seams) {
         long timeoutNanos = parts.config().electionTimeout().toNanos();
+        // A transfer asks about a lost chunk after one election timeout. The chunk's slot expires a little earlier, so
+        // that it is free for the chunk that is sent again.
+        long slotPatienceNanos = timeoutNanos * 3 / 4;
         Bundler bundler = new Bundler(
                 parts.transport(),
                 parts.config().maxPendingBytes(),
@@ -43,7 +46,7 @@ record HostResources(
                 new TransferSlots(
                         parts.limits().transfersPerPeer(),
                         parts.config().snapshots().chunkBytes(),
-                        timeoutNanos * 3 / 4,
+                        slotPatienceNanos,
                         seams.clock()),
                 new AtomicBoolean(),
                 new Totals(

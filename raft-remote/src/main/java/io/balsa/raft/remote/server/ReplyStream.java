@@ -9,9 +9,12 @@ import java.io.OutputStream;
 import java.util.List;
 
 /**
- * The response to a request, on the request's thread. A quick request is answered in one write; a slow one streams, so no
- * item delays the rest. While reads are pending it repeats the directory as a keep-alive: the client sees that the node
- * is slow rather than silent, and a failed write reveals a client that has gone, whose reads are then withdrawn.
+ * The body of the HTTP response to a batch of commands, reads or watches. It is written on the request's thread. If all replies are
+ * ready quickly, they go out in one write. Otherwise they are streamed as they become ready, so that a slow item does not delay the rest.
+ *
+ * <p>While reads are pending, the stream sends keep-alives. A keep-alive is a {@link Reply.Status#DIRECTORY} reply, the list of known
+ * endpoints, which belongs to no item. It shows the client that the node is slow rather than silent. If writing it fails, the client has
+ * disconnected, and its reads are withdrawn.
  */
 abstract sealed class ReplyStream permits BatchStream, WatchStream {
 

@@ -92,15 +92,20 @@ class RepairedStoreTest {
 
         StoredState found = open(storage);
 
+        // The corrupt record began at index 3, so two entries are left. promised() is where the log ended before.
         assertThat(found.last()).isEqualTo(new LogPosition(2, 1));
-        // promised() is where the log ended before any loss to corruption.
         assertThat(found.promised()).isEqualTo(LAST);
-        assertThat(found.hardState()).isEqualTo(voted(2, 3));
+        assertThat(found.hardState()).as("the term and vote survive").isEqualTo(voted(2, 3));
         assertThat(entries(storage, 2)).isEqualTo(allEntries().subList(0, 2));
-        Recovery.Mending report = storage.recovery().flatMap(Recovery::repair).orElseThrow();
-        assertThat(report.promised()).isEqualTo(LAST);
-        assertThat(report.damage().orElseThrow()).contains(FIRST_SEGMENT).contains("log index 3");
-        assertThat(report.setAside()).containsExactlyElementsOf(setAside(disk)).hasSize(2);
+        Recovery.Mending repair = storage.recovery().flatMap(Recovery::repair).orElseThrow();
+        assertThat(repair.promised()).isEqualTo(LAST);
+        assertThat(repair.damage().orElseThrow())
+                .as("the description of the corruption")
+                .contains(FIRST_SEGMENT, "log index 3");
+        assertThat(repair.setAside())
+                .as("the files that keep the removed data of both segments")
+                .containsExactlyElementsOf(setAside(disk))
+                .hasSize(2);
     }
 
     @Test
