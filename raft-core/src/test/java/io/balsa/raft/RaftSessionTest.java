@@ -91,7 +91,7 @@ class RaftSessionTest {
     }
 
     @Nested
-    @DisplayName("repeats a command whose outcome is unknown,")
+    @DisplayName("repeats a command whose outcome is unknown")
     class Repeats {
 
         @Test

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("BalsaMainTest: balsa.jar, against a service other than kvstore,")
+@DisplayName("BalsaMainTest: balsa.jar against a service other than kvstore")
 @Timeout(60)
 class BalsaMainTest {
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@DisplayName("OverloadedDoctorTest: balsa doctor, on an overloaded node,")
+@DisplayName("OverloadedDoctorTest: balsa doctor on an overloaded node")
 @Timeout(120)
 @Tag("long")
 class OverloadedDoctorTest {

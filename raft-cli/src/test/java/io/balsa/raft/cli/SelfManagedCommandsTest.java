@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("SelfManagedCommandsTest: balsa.jar, for self-managed membership,")
+@DisplayName("SelfManagedCommandsTest: balsa.jar with self-managed membership")
 @Timeout(120)
 class SelfManagedCommandsTest {
 

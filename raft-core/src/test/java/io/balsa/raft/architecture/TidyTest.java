@@ -167,6 +167,18 @@ final class TidyTest {
         });
     }
 
+    /** Surefire prints a display name on a line of its own, where a comma looks like text that was cut off. */
+    @Test
+    @DisplayName("end no display name of a test class with a comma")
+    void displayNamesAreComplete() {
+        holdForClasses("display name's end", TESTS, (file, type) -> {
+            boolean endsInComma = type.getModifiers().getAnnotations().stream()
+                    .map(AnnotationTree::toString)
+                    .anyMatch(annotation -> annotation.startsWith("@DisplayName(") && annotation.endsWith(",\")"));
+            return endsInComma ? "has a display name that ends in a comma" : "";
+        });
+    }
+
     @Test
     @DisplayName("explain each public type, and each public member of an exported package")
     void everythingPublicIsExplained() {

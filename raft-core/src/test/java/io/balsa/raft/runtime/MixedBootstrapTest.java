@@ -12,8 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName(
-        "MixedBootstrapTest: The first command of a new cluster, while a voter's reply to the level survey is late,")
+@DisplayName("MixedBootstrapTest: The first command of a new cluster in which a voter replies late to the level survey")
 class MixedBootstrapTest {
 
     @AutoClose

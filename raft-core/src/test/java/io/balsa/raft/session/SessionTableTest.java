@@ -324,7 +324,7 @@ class SessionTableTest {
     }
 
     @Nested
-    @DisplayName("given an invalid request,")
+    @DisplayName("given an invalid request")
     class InvalidRequests {
 
         @Test

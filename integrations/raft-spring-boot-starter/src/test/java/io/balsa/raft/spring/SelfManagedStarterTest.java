@@ -39,7 +39,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-@DisplayName("SelfManagedStarterTest: The Spring Boot starter, for self-managed membership,")
+@DisplayName("SelfManagedStarterTest: The Spring Boot starter with self-managed membership")
 @Timeout(90)
 class SelfManagedStarterTest {
 

@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The initial voters are 1 to 3. Servers with data also know the learners 4 and 5. */
-@DisplayName("BootstrapFindingsTest: The doctor, from the health reports of empty voters,")
+@DisplayName("BootstrapFindingsTest: The diagnosis of empty voters")
 class BootstrapFindingsTest {
 
     private static final String ADVICE = "run 'bootstrap'";

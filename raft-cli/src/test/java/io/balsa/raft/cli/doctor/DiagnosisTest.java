@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
 /** Separates causes from their effects in a cluster with several problems. {@link DoctorTest} has real clusters. */
-@DisplayName("DiagnosisTest: The doctor, from the servers' health reports,")
+@DisplayName("DiagnosisTest: The diagnosis of the nodes' health reports")
 class DiagnosisTest {
 
     private static final Census NO_REPLICAS = new Census(List.of(), Map.of());

@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The cluster has the voters 1 to 3, and the learner 4. */
-@DisplayName("PolicyFindingsTest: The doctor, from the health reports of a self-managed cluster,")
+@DisplayName("PolicyFindingsTest: The diagnosis of a self-managed cluster")
 class PolicyFindingsTest {
 
     @Test

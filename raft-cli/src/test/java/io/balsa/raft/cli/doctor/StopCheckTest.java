@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-@DisplayName("StopCheckTest: doctor --may-stop, from the health reports of three nodes,")
+@DisplayName("StopCheckTest: doctor --may-stop on the health reports of three nodes")
 class StopCheckTest {
 
     private final Map<Long, ObjectNode> reports = new TreeMap<>(Map.of(1L, report(1), 2L, report(2), 3L, report(3)));

@@ -44,8 +44,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName(
-        "RestoringTest: A state machine whose snapshot is gone before it was restored, because there is a newer one,")
+@DisplayName("RestoringTest: A state machine whose snapshot a newer one replaces before the restore")
 class RestoringTest {
 
     private static final Membership MEMBERS = voters(1, 2, 3);

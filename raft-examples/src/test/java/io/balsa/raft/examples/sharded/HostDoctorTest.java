@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("long")
-@DisplayName("HostDoctorTest: The doctor, on hosts,")
+@DisplayName("HostDoctorTest: The doctor on hosts")
 class HostDoctorTest {
 
     @AutoClose

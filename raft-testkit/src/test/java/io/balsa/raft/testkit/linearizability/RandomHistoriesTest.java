@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("RandomHistoriesTest: The linearizability checker, given random histories,")
+@DisplayName("RandomHistoriesTest: The linearizability checker on random histories")
 @Tag("long")
 class RandomHistoriesTest {
 

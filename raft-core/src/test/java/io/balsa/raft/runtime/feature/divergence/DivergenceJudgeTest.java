@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("DivergenceJudgeTest: The leader, comparing state hashes,")
+@DisplayName("DivergenceJudgeTest: A leader that compares state hashes")
 class DivergenceJudgeTest implements DivergenceJudge.Actions {
 
     private static final long PATIENCE = 100;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The overload lasts 10 seconds by default. {@code -Doverload.seconds=300} makes it five minutes. */
 @Tag("soak")
-@DisplayName("KvOverloadIT: Overloaded servers with 64 MB of heap, one of them paused,")
+@DisplayName("KvOverloadIT: Overloaded servers with 64 MB of heap and a paused peer")
 class KvOverloadIT {
 
     private static final Duration LOAD = Duration.ofSeconds(Integer.getInteger("overload.seconds", 10));

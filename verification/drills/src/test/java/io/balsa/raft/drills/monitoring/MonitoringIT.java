@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 @Tag("alone")
 @Timeout(3600)
-@DisplayName("MonitoringIT: Prometheus, watching three processes,")
+@DisplayName("MonitoringIT: A Prometheus that watches three processes")
 class MonitoringIT {
 
     static final Duration PATIENCE = Prometheus.MINUTE.multipliedBy(24);
