@@ -89,7 +89,12 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         /** The node was started with the setting that skips a command. It stays ready. */
         COMMAND_SKIPPED,
         /** A leader has contradicted the node's committed entries. The node keeps them, and neither votes nor serves. */
-        CONTRADICTED
+        CONTRADICTED,
+        /**
+         * A {@linkplain RaftNode.Builder#witness witness} has to keep a growing log, cannot bring a replica up to date, or is the group's
+         * second witness. The leader also reports a witness beside a single full voter.
+         */
+        WITNESS
     }
 
     /**

@@ -18,18 +18,18 @@ public enum ChangeRefusal {
     NOT_A_MEMBER,
     /** The server to be promoted votes already. */
     ALREADY_A_VOTER,
-    /** The server has no vote, so it cannot be demoted, and cannot lead. */
+    /** The server has no vote, so it cannot be demoted, and cannot lead. Or a witness was asked to bootstrap. */
     NOT_A_VOTER,
     /** Another member has this address. */
     ADDRESS_IN_USE,
-    /** No voter would remain. */
+    /** No voter would remain, or too few full voters beside a witness. */
     LAST_VOTER,
     /**
      * Too few working voters would remain to commit. A voter is down or has lost its disk: remove that voter first, or
      * wait until it runs and votes again.
      */
     QUORUM_LOST,
-    /** There would be too many members. */
+    /** There would be too many members, or a second witness. */
     TOO_MANY_MEMBERS,
     /** The membership would not change. */
     NOTHING_TO_CHANGE,
@@ -45,7 +45,7 @@ public enum ChangeRefusal {
     TRANSFER_TIMED_OUT,
     /** A snapshot is being taken or installed. */
     SNAPSHOT_IN_PROGRESS,
-    /** The state machine or the storage does not support snapshots. */
+    /** The state machine or the storage does not support snapshots, or a witness was asked for an export or a backup. */
     NO_SNAPSHOTS,
     /** No entry has been applied since the last snapshot, or since the log began. */
     NOTHING_TO_SNAPSHOT,
@@ -57,7 +57,7 @@ public enum ChangeRefusal {
     LEVEL_BELOW_ACTIVE,
     /**
      * Another change cancelled this one while it waited for a new server to catch up. That server stays a learner,
-     * unless the other change removed it.
+     * unless the other change removed it. A new server also stays a learner if it is a witness that the group cannot take.
      */
     SUPERSEDED,
     /** A bootstrap needs every initial member, and some did not reply. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.cluster;
 
+import io.balsa.raft.witness.WitnessStores;
 import java.util.Objects;
 
 /**
@@ -56,6 +57,14 @@ public record Member(NodeId id, String address, int priority, long storeId) {
     /** The same member with another store id. */
     public Member withStore(long newStoreId) {
         return new Member(id, address, priority, newStoreId);
+    }
+
+    /**
+     * Whether the member's recorded store belongs to a witness, which votes and stores the log, but has no state. The cluster records the
+     * store when the member becomes a voter, so this is usually false for a learner.
+     */
+    public boolean witness() {
+        return WitnessStores.isWitness(storeId);
     }
 
     @Override

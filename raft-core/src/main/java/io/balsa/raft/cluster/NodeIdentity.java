@@ -1,5 +1,6 @@
 package io.balsa.raft.cluster;
 
+import io.balsa.raft.witness.WitnessStores;
 import java.util.Objects;
 
 /**
@@ -35,6 +36,11 @@ public record NodeIdentity(String cluster, NodeId node, long storeId) {
     /** The cluster name under which one group of a multi-group cluster appears in files, status and log lines. */
     public static String groupName(String cluster, int group) {
         return cluster + "." + group;
+    }
+
+    /** Whether the store belongs to a witness, which votes and stores the log, but has no state. A store never changes its role. */
+    public boolean witness() {
+        return WitnessStores.isWitness(storeId);
     }
 
     @Override

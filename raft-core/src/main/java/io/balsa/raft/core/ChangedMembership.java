@@ -6,11 +6,13 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Computes the result of a membership change, and the intermediate memberships that lead to it. */
 final class ChangedMembership {
@@ -21,10 +23,20 @@ final class ChangedMembership {
         private static final long serialVersionUID = 1L;
 
         private final ChangeRefusal reason;
+        private final @Nullable String explanation;
 
         Refused(ChangeRefusal reason) {
+            this(reason, null);
+        }
+
+        Refused(ChangeRefusal reason, @Nullable String explanation) {
             super(reason.name(), null, false, false);
             this.reason = reason;
+            this.explanation = explanation;
+        }
+
+        Optional<String> explanation() {
+            return Optional.ofNullable(explanation);
         }
 
         ChangeRefusal reason() {

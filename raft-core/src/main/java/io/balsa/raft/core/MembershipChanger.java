@@ -83,7 +83,7 @@ final class MembershipChanger {
             if (mayWait && isTransient(e.reason())) {
                 deferred.add(request);
             } else {
-                core.emit(new Notice.ChangeRefused(request.input.request(), e.reason()));
+                core.emit(new Notice.ChangeRefused(request.input.request(), e.reason(), e.explanation()));
             }
         }
     }
@@ -116,6 +116,7 @@ final class MembershipChanger {
         if (!target.equals(before) && !hasQuorum(target)) {
             throw new ChangedMembership.Refused(ChangeRefusal.QUORUM_LOST);
         }
+        leader.witnessRules().check(target);
         return target;
     }
 
@@ -257,6 +258,9 @@ final class MembershipChanger {
             refuse(change, ChangeRefusal.SUPERSEDED);
             return true;
         }
+        if (refusesForWitness(change, target)) {
+            return true;
+        }
         boolean ready = !leader.isTransferring() && change.awaited.stream().allMatch(leader::hasCaughtUp);
         if (ready && awaitsRestore(change, target)) {
             return false;
@@ -268,7 +272,7 @@ final class MembershipChanger {
                 core.emit(result);
                 return true;
             }
-        } else if (ready && hasQuorum(target) && passesQuorumCheck(change, target)) {
+        } else if (ready && hasQuorum(target) && passesQuorumCheck(change, target) && hasCopies(change, target)) {
             committing = change;
             leader.append(leader.withKnownStores(ChangedMembership.stepTowards(target, log.membership())));
             return true;
@@ -286,6 +290,29 @@ final class MembershipChanger {
             refuse(change, ChangeRefusal.CATCH_UP_TIMED_OUT);
         }
         return timedOut;
+    }
+
+    /** An added server turns out to be a witness only when it replies. It is a learner by then, so the refusal must not deny all effect. */
+    private boolean refusesForWitness(PendingChange change, Membership target) {
+        try {
+            leader.witnessRules().check(target);
+            return false;
+        } catch (ChangedMembership.Refused e) {
+            boolean adds = change.addsServer();
+            core.emit(new Notice.ChangeRefused(
+                    change.input.request(),
+                    adds ? ChangeRefusal.SUPERSEDED : e.reason(),
+                    e.explanation().map(cause -> adds ? cause + ". The new server stays a learner" : cause)));
+            return true;
+        }
+    }
+
+    private boolean hasCopies(PendingChange change, Membership target) {
+        if (leader.witnessRules().keepsCopies(target)) {
+            return true;
+        }
+        change.hasHeldCommits = change.hasHeldCommits || leader.witnessRules().holdCommitsFor(target);
+        return false;
     }
 
     /**

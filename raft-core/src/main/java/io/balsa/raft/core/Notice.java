@@ -113,8 +113,14 @@ public sealed interface Notice {
      * The requested change or transfer was not made.
      *
      * @param request the {@link Input.ChangeRequested#request} or {@link Input.TransferRequested#request}
+     * @param cause a sentence for the operator, if the reason alone would not explain the refusal
      */
-    record ChangeRefused(long request, ChangeRefusal reason) implements Notice {
+    record ChangeRefused(long request, ChangeRefusal reason, Optional<String> cause) implements Notice {
+
+        public ChangeRefused(long request, ChangeRefusal reason) {
+            this(request, reason, Optional.empty());
+        }
+
         @Override
         public void dispatch(Handler handler) {
             handler.onChangeRefused(this);

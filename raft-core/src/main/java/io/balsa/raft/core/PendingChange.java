@@ -21,6 +21,9 @@ final class PendingChange {
     /** Whether the change has appended a membership, and so can no longer be reported as having had no effect. */
     boolean appended;
 
+    /** Whether the change has {@linkplain WitnessRules#holdCommitsFor held commits back}, which it may do only once. */
+    boolean hasHeldCommits;
+
     /** The heartbeat round that confirms that the change is already in effect; 0 until that is needed. */
     long confirmingRound;
 

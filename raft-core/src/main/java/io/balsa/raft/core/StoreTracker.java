@@ -105,6 +105,7 @@ final class StoreTracker {
         }
         Membership membership = log.membership();
         Optional<Membership> next = withLostStoreDemoted(membership);
+        next = next.isPresent() ? next : withSurplusWitnessDemoted(membership);
         next = next.isPresent() ? next : withPromoted(membership);
         return next.isPresent() ? next : withNewStores(membership);
     }
@@ -127,11 +128,21 @@ final class StoreTracker {
         return Optional.empty();
     }
 
+    /** The recorded store tells every node why the member has no vote. */
+    private Optional<Membership> withSurplusWitnessDemoted(Membership membership) {
+        return leader.witnessRules()
+                .surplusWitness()
+                .map(id -> withRole(withKnownStores(membership), id, /* voter= */ false));
+    }
+
     /** A learner with a recorded store id was demoted after losing its disk. Promotes it once it has caught up. */
     private Optional<Membership> withPromoted(Membership membership) {
         for (NodeId id : membership.learners()) {
             if (membership.storeOf(id) != 0 && leader.hasCaughtUp(id)) {
-                return Optional.of(withKnownStores(withRole(membership, id, /* voter= */ true)));
+                Membership promoted = withRole(membership, id, /* voter= */ true);
+                if (leader.witnessRules().allowsPromotion(promoted)) {
+                    return Optional.of(withKnownStores(promoted));
+                }
             }
         }
         return Optional.empty();

@@ -33,6 +33,7 @@ final class LeadershipNotifier implements Probe {
     private static final long NO_TERM = 0;
 
     private final NodeId self;
+    private final boolean isWitness;
     private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
     private final Waiters<Void> delivered = new Waiters<>();
     private volatile long leadingTerm;
@@ -40,8 +41,10 @@ final class LeadershipNotifier implements Probe {
     private volatile boolean stopped;
     private @Nullable ClusterView view; // guarded by this
 
-    LeadershipNotifier(NodeId self) {
+    /** @param isWitness whether the node never reports a leadership, because it could do no leader's work */
+    LeadershipNotifier(NodeId self, boolean isWitness) {
         this.self = self;
+        this.isWitness = isWitness;
     }
 
     LeadershipListener.Registration add(LeadershipListener listener, Executor executor) {
@@ -60,7 +63,7 @@ final class LeadershipNotifier implements Probe {
 
     @Override
     public void onDispatched(Ready ready) {
-        long term = ready.role() == RaftRole.LEADER ? ready.term() : NO_TERM;
+        long term = ready.role() == RaftRole.LEADER && !isWitness ? ready.term() : NO_TERM;
         if (!ready.notices().isEmpty() && term != leadingTerm) { // every change of role comes with a notice
             leadingTerm = term;
             subscribers.forEach(Subscriber::schedule);

@@ -25,6 +25,7 @@ import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Startup;
 import io.balsa.raft.runtime.consensus.LearnerLinks;
 import io.balsa.raft.runtime.health.AddressReport;
+import io.balsa.raft.runtime.state.NoApplication;
 import io.balsa.raft.runtime.telemetry.EventProbe;
 import io.balsa.raft.runtime.telemetry.FlightRecorderProbe;
 import io.balsa.raft.runtime.telemetry.Measured;
@@ -33,6 +34,7 @@ import io.balsa.raft.runtime.telemetry.StateMeter;
 import io.balsa.raft.runtime.telemetry.StoppedView;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.version.Release;
+import io.balsa.raft.witness.WitnessStores;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -123,10 +125,18 @@ final class NodeLifecycle {
                 || parts.stateMachine() instanceof DurableStateMachine) {
             return false;
         }
-        NodeIdentity identity =
-                new NodeIdentity(parts.cluster(), parts.self(), seams.random().nextLong());
+        NodeIdentity identity = new NodeIdentity(parts.cluster(), parts.self(), drawStoreId());
         stagedStoreId = identity.storeId();
         return stage.test(identity, Bootstrap.forNewStore(parts, identity, levels));
+    }
+
+    private long drawStoreId() {
+        long random = seams.random().nextLong();
+        return isWitness() ? WitnessStores.ofWitness(random) : WitnessStores.ofFullReplica(random);
+    }
+
+    boolean isWitness() {
+        return parts.stateMachine() instanceof NoApplication;
     }
 
     private void open(Levels lowest) {
@@ -142,8 +152,7 @@ final class NodeLifecycle {
                 watchForRecordings();
                 // Bind first, so that a failure to listen leaves nothing on disk.
                 parts.transport().bind();
-                long storeId =
-                        stagedStoreId != 0 ? stagedStoreId : seams.random().nextLong();
+                long storeId = stagedStoreId != 0 ? stagedStoreId : drawStoreId();
                 RunningNode.Opened opened = RunningNode.open(
                         parts,
                         seams,

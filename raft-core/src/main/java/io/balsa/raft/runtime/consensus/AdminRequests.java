@@ -53,13 +53,19 @@ public final class AdminRequests {
             apply.completeLater(transfer.future(), done.leader());
         } else if (notice instanceof Notice.ChangeRefused refused) {
             boolean notLeader = refused.reason() == ChangeRefusal.NOT_LEADER;
-            fail(refused.request(), notLeader ? peers.notLeader() : new ChangeRefusedException(refused.reason()));
+            fail(refused.request(), notLeader ? peers.notLeader() : exceptionOf(refused));
         } else if (notice instanceof Notice.ChangeUnknown unknown) {
             fail(
                     unknown.request(),
                     new OutcomeUnknownException(
                             "the node lost its leadership, or later requests took this one's place; the membership change may still commit"));
         }
+    }
+
+    private static RaftException exceptionOf(Notice.ChangeRefused refused) {
+        return refused.cause()
+                .map(cause -> new ChangeRefusedException(refused.reason(), cause))
+                .orElseGet(() -> new ChangeRefusedException(refused.reason()));
     }
 
     private void fail(long request, RaftException failure) {

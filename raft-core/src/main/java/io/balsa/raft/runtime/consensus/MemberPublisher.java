@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -155,8 +156,10 @@ public final class MemberPublisher {
      * Reports the voters that lost their disks or log entries. Every node reports on itself, and a leader also reports
      * on its followers. The membership first lists a wiped voter with its old store. It then lists the node as a
      * learner with its new store, until the node has caught up (ADR 25).
+     *
+     * @param isBarred whether catching up would not return a member's vote; another report then gives the reason
      */
-    public List<Problem> problems(boolean underRepair, long ownStoreId) {
+    public List<Problem> problems(boolean underRepair, long ownStoreId, BiPredicate<Membership, NodeId> isBarred) {
         View now = view;
         SortedMap<NodeId, Long> stores = new TreeMap<>(Map.of(self, ownStoreId));
         now.followers.forEach(follower -> stores.put(follower.id(), follower.storeId()));
@@ -165,7 +168,7 @@ public final class MemberPublisher {
             sentences.add("this server lost log entries and cannot vote until a leader has replaced them");
         }
         stores.forEach((id, store) -> {
-            if (hasLostStore(id, store, now)) {
+            if (hasLostStore(id, store, now) && !isBarred.test(now.membership, id)) {
                 sentences.add("node " + id.value() + " lost its disk and cannot vote until it has caught up");
             }
         });

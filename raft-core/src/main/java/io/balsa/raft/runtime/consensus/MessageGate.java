@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code RemovalMonitor} notes reports of this replica's removal. It drops every message once the replica has agreed to be
  *       deleted, so that no leader counts on the replica.
  *   <li>{@code Forwarder} takes the replies to its commands, which may come from a leader that has been removed since.
- *   <li>{@link #knownSenders} drops the {@link NodeMessage}s of non-members. {@code ForwardedIntake}, divergence checks and snapshot
- *       replacement then each take their own messages.
+ *   <li>{@link #knownSenders} drops the {@link NodeMessage}s of non-members. {@code ForwardedIntake}, divergence checks, snapshot
+ *       replacement and a witness's floor then each take their own messages.
  *   <li>{@code SelfManagement}, on a self-managed node, keeps an empty node out of a bootstrap until all initial members have
  *       reported that they have no data (N1).
  *   <li>{@code BootstrapGuard} keeps an empty node out of a bootstrap if it has heard of a history or waits for an operator (H3). It

@@ -187,13 +187,16 @@ public final class DivergenceCheck {
         return null;
     }
 
-    /** Whether every member has reported the same hash at the newest checkpoint, and that is at least this index. */
+    /** Whether every member except a witness has reported the same hash at the newest checkpoint, and that is at least this index. */
     boolean isUnanimousFrom(long index) {
         if (recentReports.isEmpty() || recentReports.lastKey() < index) {
             return false;
         }
         Map<NodeId, Long> hashes = recentReports.lastEntry().getValue().hashes;
-        return hashes.size() == membership.members().size() && new TreeSet<>(hashes.values()).size() == 1;
+        long replicas = membership.members().values().stream()
+                .filter(member -> !member.witness())
+                .count();
+        return hashes.size() == replicas && new TreeSet<>(hashes.values()).size() == 1;
     }
 
     boolean isQuorum(Set<NodeId> servers) {

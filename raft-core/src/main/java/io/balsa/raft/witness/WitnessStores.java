@@ -1,0 +1,26 @@
+package io.balsa.raft.witness;
+
+/**
+ * The upper half of a witness's store id is a fixed tag (ADR 205). A store therefore keeps its role for life, and whoever knows the store
+ * knows the role: the node itself, a leader that has a reply, and every reader of a membership.
+ */
+public final class WitnessStores {
+
+    private static final long TAG = 0x5749544EL; // "WITN"
+
+    private WitnessStores() {}
+
+    public static boolean isWitness(long storeId) {
+        return storeId >>> Integer.SIZE == TAG;
+    }
+
+    /** The id of a new store of a witness. */
+    public static long ofWitness(long random) {
+        return TAG << Integer.SIZE | random >>> Integer.SIZE;
+    }
+
+    /** The id of a new store of a full replica. */
+    public static long ofFullReplica(long random) {
+        return isWitness(random) ? ~random : random;
+    }
+}
