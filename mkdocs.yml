@@ -60,6 +60,7 @@ nav:
       - operating/bootstrap.md
       - Security: repository/SECURITY.md
       - operating/membership.md
+      - operating/witness.md
       - operating/self-managed.md
       - operating/application.md
       - operating/upgrades.md
