@@ -45,9 +45,7 @@ public enum LibraryFeature {
     /** A command cannot add a table's key that is not comparable, and snapshots hold UTF-8 keys with unpaired surrogates (ADR 178). */
     TABLE_KEYS(6),
     /** The JSON codec reads an absent {@code Optional} of a tree, or of another {@code Optional}, as empty (ADR 198). */
-    EMPTY_REFERENCES(6),
-    /** The JSON codec writes the smallest floating-point numbers with the same digits on every Jackson version (ADR 199). */
-    STABLE_DIGITS(6);
+    EMPTY_REFERENCES(6);
 
     private final int level;
 

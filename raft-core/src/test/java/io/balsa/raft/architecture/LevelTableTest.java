@@ -59,7 +59,6 @@ final class LevelTableTest {
             case UNDONE_COMMANDS -> "changes no row";
             case TABLE_KEYS -> "unpaired surrogate";
             case EMPTY_REFERENCES -> "Optional<JsonNode>";
-            case STABLE_DIGITS -> "Double.MIN_VALUE";
         };
     }
 }

@@ -5,6 +5,7 @@ import java.io.StringWriter;
 import java.util.Iterator;
 import java.util.Objects;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.io.NumberOutput;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.SerializationConfig;
@@ -134,10 +135,10 @@ final class KeyWriters extends ValueSerializerModifier {
 
         private String textOf(Object key, SerializationContext context) {
             if (key instanceof Double number) {
-                return StableDigits.toString(number.doubleValue());
+                return NumberOutput.toString(number.doubleValue(), true);
             }
             if (key instanceof Float number) {
-                return StableDigits.toString(number.floatValue());
+                return NumberOutput.toString(number.floatValue(), true);
             }
             String own = key.toString();
             if (!isGenerated(own, key)) {

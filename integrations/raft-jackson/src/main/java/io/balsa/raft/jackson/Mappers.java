@@ -45,7 +45,7 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
      * Jackson shares its table of names between parsers, so whether it overflows would depend on earlier input. Only the size of the
      * command limits a string: Jackson's default is below the largest command, and has changed between its releases.
      */
-    private static final JsonFactory LIMITED = StableDigits.addTo(JsonFactory.builder())
+    private static final JsonFactory LIMITED = JsonFactory.builder()
             .streamReadConstraints(JacksonDefaults.readLimits()
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())

@@ -1,7 +1,5 @@
 package io.balsa.raft.jackson;
 
-import static io.balsa.raft.jackson.Scopes.within;
-import static io.balsa.raft.runtime.state.ValueFormat.STABLE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,17 +11,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.core.io.NumberOutput;
 import tools.jackson.core.type.TypeReference;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.DoubleNode;
 
 @DisplayName("JacksonDefaultsTest: On every Jackson, the codec")
 final class JacksonDefaultsTest {
-
-    @SuppressWarnings("ArrayRecordComponent") // Jackson writes an array in one call
-    record Smallest(double d, float f, double[] array, Map<Double, Float> byKey, JsonNode tree) {}
 
     @Test
     void namesEveryFeatureWithTheDefaultThatJacksonHas() throws ReflectiveOperationException {
@@ -77,50 +69,14 @@ final class JacksonDefaultsTest {
         assertThat(limits.hasMaxDocumentLength() || limits.hasMaxTokenCount()).isFalse();
     }
 
+    /** A key that was stored at one level must be found at the next, and by a caller. */
     @Test
-    void writesTheSameDigitsFromLevel6() {
-        Smallest value = new Smallest(
-                Double.MIN_VALUE,
-                -Float.MIN_VALUE,
-                new double[] {1, 2 * Double.MIN_VALUE, 1e-310},
-                Map.of(20 * Double.MIN_VALUE, 71 * Float.MIN_VALUE),
-                DoubleNode.valueOf(Double.MIN_VALUE));
-        var protocol = JacksonCodec.protocol(Smallest.class, Smallest.class, Smallest.class, Smallest.class);
+    void writesItsJacksonsDigitsAtEveryLevel() {
+        Codec<Map<Double, Double>> codec = JacksonCodec.canonical(new TypeReference<Map<Double, Double>>() {});
+        String digits = JacksonVersion.SHORTENS_DIGITS ? "5.0E-324" : "4.9E-324";
 
-        for (Codec<Smallest> codec :
-                List.of(protocol.results(), JacksonCodec.of(Smallest.class), JacksonCodec.canonical(Smallest.class))) {
-            assertThat(within(6, STABLE, () -> codec.encode(value)))
-                    .asString(UTF_8)
-                    .isEqualTo("{\"d\":4.9E-324,\"f\":-1.4E-45,\"array\":[1.0,9.9E-324,1.0E-310],"
-                            + "\"byKey\":{\"9.9E-323\":9.9E-44},\"tree\":4.9E-324}");
-        }
-    }
-
-    @Test
-    void writesTheDigitsOfEarlierReleasesBelowLevel6() {
-        Codec<List<Double>> codec = JacksonCodec.canonical(new TypeReference<List<Double>>() {});
-
-        assertThat(within(5, STABLE, () -> codec.encode(List.of(Double.MIN_VALUE))))
+        Scopes.everywhere(() -> assertThat(codec.encode(Map.of(Double.MIN_VALUE, Double.MIN_VALUE)))
                 .asString(UTF_8)
-                .isEqualTo(JacksonVersion.SHORTENS_DIGITS ? "[5.0E-324]" : "[4.9E-324]");
-    }
-
-    /** The checksum is that of Jackson 3.1's own digits. */
-    @Test
-    void printsEachOfTheSmallestNumbersAsJackson31Does() {
-        StringBuilder text = new StringBuilder();
-        StringBuilder jacksons = new StringBuilder();
-
-        for (int bits = 0; bits < 10_000; bits++) {
-            double wide = Double.longBitsToDouble(bits);
-            float narrow = -Float.intBitsToFloat(bits);
-            text.append(StableDigits.toString(wide)).append(StableDigits.toString(narrow));
-            jacksons.append(NumberOutput.toString(wide, true)).append(NumberOutput.toString(narrow, true));
-        }
-
-        if (!JacksonVersion.SHORTENS_DIGITS) {
-            assertThat(text.toString()).isEqualTo(jacksons.toString());
-        }
-        assertThat(text.toString().hashCode()).isEqualTo(1185501625);
+                .isEqualTo("{\"%s\":%s}", digits, digits));
     }
 }

@@ -58,7 +58,7 @@ final class ValueFormatPropertyTest {
         forEachSample((seed, value) -> {
             byte[] stored = within(level, STABLE, () -> VALUES.encode(value));
 
-            assertThat(stored).as("seed %d", seed).isEqualTo(withDigitsOf(level, VALUES.encode(value)));
+            assertThat(stored).as("seed %d", seed).isEqualTo(VALUES.encode(value));
             assertSame(seed, value, within(level, STABLE, () -> VALUES.decode(stored)));
             assertSame(seed, value, VALUES.decode(stored));
         });
@@ -142,20 +142,12 @@ final class ValueFormatPropertyTest {
             Scopes.everywhere(() -> {
                 Sample copy = codec.decode(stored);
                 assertSame(seed, value, copy);
-                assertThat(withDigitsOf(ApplyScope.stateLevel(), stored))
+                assertThat(stored)
                         .as("seed %d", seed)
                         .isEqualTo(codec.encode(value))
                         .isEqualTo(codec.encode(copy));
             });
         });
-    }
-
-    /** Below level 6, a state keeps the digits that earlier releases write with this Jackson (ADR 199). */
-    private static byte[] withDigitsOf(int level, byte[] json) {
-        if (!JacksonVersion.SHORTENS_DIGITS || level >= 6) {
-            return json;
-        }
-        return new String(json, UTF_8).replace("4.9E-324", "5.0E-324").getBytes(UTF_8);
     }
 
     @Test
