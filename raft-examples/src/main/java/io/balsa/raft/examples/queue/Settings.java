@@ -3,53 +3,77 @@ package io.balsa.raft.examples.queue;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A server's properties file, in which {@code {id}} stands for the server's id. It refuses what {@link Properties} would misread. */
+/**
+ * A server's properties file, in which {@code {id}} stands for the server's id. Values mean what {@link Properties} reads, and this class
+ * names the likely mistakes (ADR 200).
+ */
 final class Settings {
 
     private static final Logger LOG = LoggerFactory.getLogger(Settings.class);
-    private static final Pattern ESCAPE = Pattern.compile("\\\\([\\\\:=#!/ ]|u\\p{XDigit}{4})");
-    private static final Pattern STRAY = Pattern.compile(ESCAPE.pattern() + "|\\\\(?!$)");
+    private static final Pattern ESCAPE = Pattern.compile("\\\\([\\p{Punct}\\s]|u\\p{XDigit}{4})");
+    private static final Pattern STRAY = Pattern.compile(ESCAPE.pattern() + "|\\\\(u|(?!$))");
     private static final Pattern SETTING = Pattern.compile("\\s*[\\w.]+\\s*=.*");
-    private static final String MISREAD = "\uFFFF"; // not a character, so no text has it
+    private static final Pattern QUOTED = Pattern.compile("([\"']).*\\1");
+    private static final String DOUBTFUL = "\uFFFF"; // not a character, so no text has it
 
     private final Properties values = new Properties();
     private final Path file;
 
     Settings(Path file, long id) throws IOException {
         this.file = file;
-        String text = markBackslashes(decode(Files.readAllBytes(file)).lines().toList());
-        values.load(new StringReader(text.replace("{id}", Long.toString(id))));
-        for (String name : values.stringPropertyNames()) {
-            checkThat(!name.contains(MISREAD), "the name " + name.replace(MISREAD, "\\") + " has a backslash");
-        }
+        String text = decode(Files.readAllBytes(file)).replace("{id}", Long.toString(id));
+        values.load(new StringReader(markBackslashes(text.lines().toList())));
     }
 
+    /** An address, which is never valid in quotes. */
     String text(String name) {
-        String value = values.getProperty(name, "").strip();
+        String value = value(name);
+        checkThat(!QUOTED.matcher(value).matches(), name + " is in quotes; remove them");
+        doubtAbout(name).ifPresent(doubt -> LOG.warn("{}: {}. It is read as {}", file, doubt, value));
+        return value;
+    }
+
+    /** A path that looks like a mistake is accepted only if it exists, because a server may already keep its data there. */
+    Path path(String name) {
+        String value = value(name);
+        doubtAbout(name).ifPresent(doubt -> {
+            checkThat(new File(value).exists(), doubt);
+            LOG.warn("{}: {}. It is read as {}, which exists", file, doubt, value);
+        });
+        return Path.of(value);
+    }
+
+    private String value(String name) {
+        String value = values.getProperty(name, "").replace(DOUBTFUL, "").strip();
         checkThat(!value.isEmpty(), "the properties file lacks " + name);
-        checkThat(!value.contains(MISREAD), name + " has a single backslash; write / or \\\\ in a path");
         checkThat(!value.contains("\uFFFD"), name + " is not in UTF-8; save the file as UTF-8");
-        checkThat(!value.matches("([\"']).*\\1"), name + " is in quotes; remove them");
         if (value.matches(".*\\s#.*")) {
             LOG.warn("{}: {} is \"{}\"; a comment needs a line of its own", file, name, value);
         }
         return value;
     }
 
-    Path path(String name) {
-        return Path.of(text(name));
+    private Optional<String> doubtAbout(String name) {
+        String marked = values.getProperty(name, "").strip();
+        if (marked.contains(DOUBTFUL)) {
+            return Optional.of(name + " has a single backslash; write / or \\\\ in a path");
+        }
+        return QUOTED.matcher(marked).matches() ? Optional.of(name + " is in quotes; remove them") : Optional.empty();
     }
 
     /** The addresses of the initial voters, by id. */
@@ -73,8 +97,8 @@ final class Settings {
     }
 
     /**
-     * {@link Properties} would read {@code queue\data} as {@code queuedata}. Such a backslash becomes {@link #MISREAD}, which matters only
-     * if the server reads that setting.
+     * {@link Properties} reads {@code queue\data} as {@code queuedata}. This method puts {@link #DOUBTFUL} before such a backslash, and before
+     * one that swallows the next line. A backslash before punctuation, as in {@code 127\.0\.0\.1}, is an ordinary escape.
      */
     private String markBackslashes(List<String> lines) {
         StringBuilder marked = new StringBuilder();
@@ -84,13 +108,22 @@ final class Settings {
             String line = lines.get(i);
             first = continues ? first : line;
             continues = ESCAPE.matcher(line).replaceAll("").endsWith("\\") && !isComment(line);
-            checkThat(
-                    !continues || i + 1 == lines.size() || !standsAlone(lines.get(i + 1), first),
-                    "line " + (i + 1) + " ends with a backslash; remove it, or indent the line that continues it");
-            marked.append(STRAY.matcher(line).replaceAll(match -> match.group(1) == null ? MISREAD : "$0"))
-                    .append('\n');
+            marked.append(STRAY.matcher(line).replaceAll(Settings::marked));
+            if (continues && i + 1 < lines.size() && standsAlone(lines.get(i + 1), first)) {
+                LOG.warn("{}: line {} ends with a backslash, so the next line is part of its value", file, i + 1);
+                marked.insert(marked.length() - 1, DOUBTFUL);
+            }
+            marked.append('\n');
         }
         return marked.toString();
+    }
+
+    /** Drops the backslash of a malformed Unicode escape, at which {@link Properties} would refuse the whole file. */
+    private static String marked(MatchResult backslash) {
+        if (backslash.group(1) != null) {
+            return "$0";
+        }
+        return DOUBTFUL + (backslash.group(2).isEmpty() ? "$0" : "$2");
     }
 
     /** Whether a line is a comment or a setting, which a path that ends with a backslash would swallow. */

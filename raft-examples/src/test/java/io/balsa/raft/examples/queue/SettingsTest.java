@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.fixtures.CapturedLog;
 import java.io.IOException;
+import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -70,7 +71,46 @@ class SettingsTest {
     @ParameterizedTest
     @ValueSource(strings = {"data=d\\\n# a comment", "data=d\\\r\nmember.1=a:1", "  data=d\\\n  member.1=a:1"})
     void backslashThatWouldSwallowTheNextLineIsNamed(String lines) {
-        assertThatThrownBy(() -> read("# first\n" + lines, UTF_8)).hasMessageContaining("line 2 ends with a backslash");
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
+            assertThatThrownBy(() -> read("# first\n" + lines, UTF_8).path("data"))
+                    .hasMessageContaining("data has a single backslash");
+            assertThat(log.containing("line 2 ends with a backslash")).hasSize(1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "receiver=http://127\\.0\\.0\\.1\\:9/a\\-b\\_c\\?d",
+                "receiver=http://\\localhost/{id}",
+                "receiver=http://a/?\\\nb=1",
+                "note=a\\\n# a comment\nreceiver=http://a/",
+                "an\\other=1\nreceiver=http://a/"
+            })
+    void addressMeansWhatPropertiesReads(String lines) throws IOException {
+        Properties plain = new Properties();
+        plain.load(new StringReader(lines.replace("{id}", "7")));
+
+        assertThat(read(lines, UTF_8).text("receiver")).isEqualTo(plain.getProperty("receiver"));
+    }
+
+    @Test
+    void punctuationMayBeEscapedInANameAndInANewPath() throws IOException {
+        Settings settings = read("member\\.1=a:1\ndata=queue\\-{id}\\.d", UTF_8);
+
+        assertThat(settings.members()).isEqualTo(Map.of(1L, "a:1"));
+        assertThat(settings.path("data")).isEqualTo(Path.of("queue-7.d"));
+    }
+
+    @Test
+    void misreadPathThatExistsIsKeptWithAWarning() throws IOException {
+        Path used = Files.createDirectory(directory.resolve("queue7"));
+        Settings settings = read("data=" + directory.toString().replace('\\', '/') + "/queue\\{id}", UTF_8);
+
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
+            assertThat(settings.path("data")).isEqualTo(used);
+            assertThat(log.containing("data has a single backslash")).hasSize(1);
+        }
     }
 
     @ParameterizedTest
@@ -123,7 +163,7 @@ class SettingsTest {
         assertThatThrownBy(() -> settings.path("data")).hasMessageContaining("data is in quotes");
         assertThatThrownBy(() -> settings.path("key")).hasMessageContaining("lacks key");
         assertThatThrownBy(settings::members).hasMessageContaining("member.one must end with a server's id");
-        assertThatThrownBy(() -> read("member\\.1=a:1", UTF_8)).hasMessageContaining("member\\.1 has a backslash");
+        assertThatThrownBy(() -> settings.text("data")).hasMessageContaining("data is in quotes");
         assertThatThrownBy(() -> read("", UTF_8)).hasMessageContaining("the file is empty");
     }
 
