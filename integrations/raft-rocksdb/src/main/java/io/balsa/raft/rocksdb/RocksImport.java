@@ -78,7 +78,7 @@ public final class RocksImport {
 
         private static int copyBatch(RocksIterator entries, OpenDatabase copy) throws RocksDBException {
             int keys = 0;
-            try (ScopedBatch batch = copy.forWriting()) {
+            try (ScopedBatch batch = copy.open(ScopedBatch.Access.WRITE)) {
                 for (long bytes = 0; bytes < BATCH_BYTES && entries.isValid(); entries.next()) {
                     byte[] key = entries.key();
                     byte[] value = entries.value();

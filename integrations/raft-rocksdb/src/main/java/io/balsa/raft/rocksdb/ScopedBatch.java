@@ -1,5 +1,6 @@
 package io.balsa.raft.rocksdb;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ final class ScopedBatch implements RocksBatch, AutoCloseable {
     private final Thread owner = Thread.currentThread();
     private final RocksDB db;
     private final WriteBatchWithIndex batch;
+    private final DeferredWrites deferred;
     private final ColumnFamilyHandle data; // without this handle, the batch would ignore a custom comparator
     private final Tuning tuning;
     private final LongConsumer onWrite; // takes the bytes added to the batch
@@ -31,9 +33,16 @@ final class ScopedBatch implements RocksBatch, AutoCloseable {
     private long time = NO_TIME;
     private @Nullable RocksDBException corruption;
 
-    ScopedBatch(RocksDB db, WriteBatchWithIndex batch, Tuning tuning, Access access, LongConsumer onWrite) {
+    ScopedBatch(
+            RocksDB db,
+            WriteBatchWithIndex batch,
+            DeferredWrites deferred,
+            Tuning tuning,
+            Access access,
+            LongConsumer onWrite) {
         this.db = db;
         this.batch = batch;
+        this.deferred = deferred;
         this.data = db.getDefaultColumnFamily();
         this.tuning = tuning;
         this.access = access;
@@ -57,6 +66,13 @@ final class ScopedBatch implements RocksBatch, AutoCloseable {
     @Override
     public Optional<byte[]> get(byte[] key) throws RocksDBException {
         requireReadable();
+        if (!tuning.isBytewise()) {
+            deferred.flush(); // other bytes may be the same key
+        }
+        DeferredWrites.Write write = deferred.find(key);
+        if (write != null) {
+            return Optional.ofNullable(write.value()).map(byte[]::clone);
+        }
         try {
             return Optional.ofNullable(batch.getFromBatchAndDB(db, data, tuning.reads(), key));
         } catch (RocksDBException e) {
@@ -67,6 +83,7 @@ final class ScopedBatch implements RocksBatch, AutoCloseable {
     @Override
     public void scan(byte[] first, Visitor visitor) throws RocksDBException {
         requireReadable();
+        deferred.flush();
         Access before = access;
         access = Access.READ; // a write to the batch can invalidate its iterators
         try (RocksIterator base = db.newIterator(tuning.reads());
@@ -100,14 +117,18 @@ final class ScopedBatch implements RocksBatch, AutoCloseable {
     @Override
     public void put(byte[] key, byte[] value) throws RocksDBException {
         beginWrite();
-        batch.put(data, key, value);
+        if (!deferred.defer(key, Objects.requireNonNull(value, "value"))) {
+            batch.put(data, key, value);
+        }
         onWrite.accept((long) key.length + value.length);
     }
 
     @Override
     public void delete(byte[] key) throws RocksDBException {
         beginWrite();
-        batch.delete(data, key);
+        if (!deferred.defer(key, null)) {
+            batch.delete(data, key);
+        }
         onWrite.accept(key.length);
     }
 

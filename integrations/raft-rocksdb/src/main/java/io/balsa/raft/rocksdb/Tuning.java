@@ -130,6 +130,11 @@ final class Tuning implements AutoCloseable {
         return refused;
     }
 
+    /** Whether keys are equal only if their bytes are. */
+    boolean isBytewise() {
+        return data.bytewise;
+    }
+
     private void warnOfFormats(Path directory) {
         if (!data.bytewise && !canSeek()) {
             LOG.warn("Scans of RocksDB database {} may differ between nodes; avoid them", directory);

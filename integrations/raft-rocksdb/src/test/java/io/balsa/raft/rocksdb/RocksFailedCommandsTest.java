@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,8 +43,12 @@ final class RocksFailedCommandsTest {
 
     private void open() {
         machine = new RocksStateMachine(directory, (batch, command) -> {
-            for (int writes = random.nextInt(4); writes > 0; writes--) {
+            // A few commands write too much for their writes to be deferred.
+            for (int writes = random.nextInt(random.nextInt(10) == 0 ? 80 : 4); writes > 0; writes--) {
                 write(batch, (byte) random.nextInt(12), (byte) random.nextInt(100));
+                if (random.nextInt(50) == 0) {
+                    assertThat(rowsOf(batch)).isEqualTo(model);
+                }
             }
             if (fails) {
                 throw new CommandFailedException(1, "refused", null);
@@ -60,17 +65,22 @@ final class RocksFailedCommandsTest {
             batch.delete(new byte[] {key});
             model.remove(key);
         } else {
-            batch.put(new byte[] {key}, new byte[] {value});
+            byte[] reused = {key};
+            byte[] reusedValue = {value};
+            batch.put(reused, reusedValue);
+            reused[0] = reusedValue[0] = -1;
             model.put(key, value);
         }
     }
 
     private Map<Byte, Byte> stored() {
+        return machine.query(RocksFailedCommandsTest::rowsOf);
+    }
+
+    private static Map<Byte, Byte> rowsOf(RocksView view) throws RocksDBException {
         Map<Byte, Byte> rows = new TreeMap<>();
-        return machine.query(view -> {
-            view.scan(new byte[0], (key, value) -> rows.put(key[0], value[0]) == null);
-            return rows;
-        });
+        view.scan(new byte[0], (key, value) -> rows.put(key[0], value[0]) == null);
+        return rows;
     }
 
     @ParameterizedTest
@@ -96,8 +106,35 @@ final class RocksFailedCommandsTest {
                 machine.commit(POSITION);
                 committed = new TreeMap<>(model);
             }
-            assertThat(stored()).isEqualTo(model);
+            if (random.nextBoolean()) { // otherwise the next command finds deferred writes
+                assertThat(stored()).isEqualTo(model);
+            }
         }
+    }
+
+    /** A rollback would take time in proportion to the open batch, and so several minutes here. */
+    @Test
+    @Timeout(60)
+    void aSmallFailureCostsTheSameInALargeTransaction() {
+        machine = new RocksStateMachine(directory, (batch, command) -> {
+            batch.put(command.data(), new byte[1]);
+            if (batch.get(command.data()).isPresent() && command.index() % 2 == 0) {
+                throw new CommandFailedException(1, "refused", null);
+            }
+            return new byte[0];
+        });
+        machine.open((key, value) -> {});
+        int failed = 0;
+
+        for (int index = 1; index <= 100_000 && !Thread.currentThread().isInterrupted(); index++) {
+            try {
+                machine.apply(new Command(index, 1, ByteBuffer.allocate(4).putInt(0, index)));
+            } catch (CommandFailedException e) {
+                failed++;
+            }
+        }
+
+        assertThat(failed).isEqualTo(50_000);
     }
 
     @Test
