@@ -3,6 +3,8 @@ package io.balsa.raft.runtime.state;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.Levels;
+import io.balsa.raft.async.CommandOwners;
+import io.balsa.raft.async.ThreadLevels;
 import io.balsa.raft.level.LibraryFeature;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,8 +34,10 @@ public final class ChangeScope {
     // The value is an array of objects, so that a pooled thread keeps no class of this library loaded.
     private static final ThreadLocal<@Nullable Object[]> CURRENT = ThreadLocal.withInitial(() -> new Object[1]);
 
-    private static final Set<ChangeScope> OF_NODES =
-            Collections.newSetFromMap(new WeakHashMap<>()); // guarded by itself
+    // The scopes of nodes below the latest library level. Guarded by itself.
+    private static final Set<ChangeScope> BELOW_LATEST = Collections.newSetFromMap(new WeakHashMap<>());
+
+    private static final int MAX_REUSED_STEPS = 10; // the first capacity of a list
 
     private final ChangeThreads threads = new ChangeThreads();
     private volatile int libraryLevel;
@@ -43,7 +47,7 @@ public final class ChangeScope {
     private Writes writes = Writes.KEPT;
     private @Nullable Runnable onTrialStep;
     private boolean hasWritten;
-    private @Nullable Command running;
+    private long runningIndex; // 0 outside a node's commands
     private @Nullable Object outer;
 
     // Added to under this object's lock, because a command's helper threads may write different tables at once.
@@ -57,26 +61,37 @@ public final class ChangeScope {
     }
 
     static ChangeScope ofNode() {
-        ChangeScope scope = new ChangeScope(Levels.BASELINE.library());
-        synchronized (OF_NODES) {
-            OF_NODES.add(scope);
-        }
+        ChangeScope scope = new ChangeScope(Levels.LATEST_LIBRARY);
+        scope.setLibraryLevel(Levels.BASELINE.library());
         return scope;
     }
 
     /** The scope in which this command runs, even if a wrapper has passed the command to another thread; null if no node runs it. */
-    @SuppressWarnings("ReferenceEquality") // only the node's own object proves it
     public static @Nullable ChangeScope of(Command command) {
         ChangeScope current = current();
         if (current != null) {
             return current;
         }
-        synchronized (OF_NODES) {
-            return OF_NODES.stream()
-                    .filter(scope -> scope.running == command)
-                    .findAny()
-                    .orElse(null);
+        return CommandOwners.of(command) instanceof ChangeScope scope && scope.runningIndex == command.index()
+                ? scope
+                : null;
+    }
+
+    /**
+     * Whether a feature is active in the state that this thread works on. A thread that no node has started gets the level of the change
+     * that it helps, and otherwise the latest level. To find that out, it may wait for an open change below the feature's level.
+     */
+    public static boolean isActiveForThread(LibraryFeature feature) {
+        if (ThreadLevels.library() != ThreadLevels.NONE) {
+            return feature.isActiveAt(ApplyScope.stateLevel());
         }
+        List<ChangeScope> scopes;
+        synchronized (BELOW_LATEST) {
+            scopes = List.copyOf(BELOW_LATEST);
+        }
+        return scopes.stream()
+                .filter(scope -> !feature.isActiveAt(scope.libraryLevel))
+                .noneMatch(scope -> scope.threads.includesThread(scope.threads.change()));
     }
 
     /** The scope whose change this thread is running; null if there is none. */
@@ -131,7 +146,7 @@ public final class ChangeScope {
 
     public void close() {
         keepWrites();
-        running = null;
+        runningIndex = 0;
         threads.close();
         CURRENT.get()[0] = outer;
         outer = null;
@@ -141,7 +156,10 @@ public final class ChangeScope {
     void beginCommand(@Nullable Command command) {
         keepWrites();
         writes = Writes.OF_COMMAND;
-        running = command == null ? running : command;
+        if (command != null) {
+            runningIndex = command.index();
+            CommandOwners.set(command, this);
+        }
         threads.next();
     }
 
@@ -149,7 +167,12 @@ public final class ChangeScope {
     void keepWrites() {
         writes = Writes.KEPT;
         hasWritten = false;
-        undoSteps = null;
+        List<Runnable> steps = undoSteps;
+        if (steps != null && steps.size() <= MAX_REUSED_STEPS) {
+            steps.clear();
+        } else {
+            undoSteps = null;
+        }
     }
 
     /** Undoes the running command, which has failed. Returns false if the library level makes it keep some writes. */
@@ -163,6 +186,7 @@ public final class ChangeScope {
     private boolean undo() {
         boolean isUndone = undoesWrites() || !hasWritten;
         List<Runnable> steps = Objects.requireNonNullElse(undoSteps, List.of());
+        undoSteps = null;
         keepWrites();
         while (!steps.isEmpty()) {
             steps.remove(steps.size() - 1).run();
@@ -217,6 +241,11 @@ public final class ChangeScope {
     }
 
     void setLibraryLevel(int level) {
+        if (level != libraryLevel) {
+            synchronized (BELOW_LATEST) {
+                var unused = level < Levels.LATEST_LIBRARY ? BELOW_LATEST.add(this) : BELOW_LATEST.remove(this);
+            }
+        }
         libraryLevel = level;
     }
 
