@@ -1,13 +1,16 @@
 package io.balsa.raft.jackson;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.runtime.state.ChangeScope;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.Version;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
@@ -89,21 +92,41 @@ final class EmptyReferences extends JacksonModule implements Deserializers {
     private static final class Reader extends DelegatingDeserializer {
 
         private final JavaType type;
+        private final boolean isOmittedIfEmpty; // so a null is its content
 
         Reader(ValueDeserializer<?> standard, JavaType type) {
+            this(standard, type, /* isOmittedIfEmpty= */ false);
+        }
+
+        private Reader(ValueDeserializer<?> standard, JavaType type, boolean isOmittedIfEmpty) {
             super(standard);
             this.type = type;
+            this.isOmittedIfEmpty = isOmittedIfEmpty;
+        }
+
+        @Override
+        public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+            boolean isOmitted = property != null && property.getType().equals(type) && omitsEmpty(context, property);
+            return new Reader(context.handleSecondaryContextualization(_delegatee, property, type), type, isOmitted);
+        }
+
+        /** The mapper that reads a result has the same annotations as the one that wrote it. */
+        private static boolean omitsEmpty(DeserializationContext context, BeanProperty property) {
+            JsonInclude.Value inclusion = property.getMember() == null
+                    ? null
+                    : context.getAnnotationIntrospector()
+                            .findPropertyInclusion(context.getConfig(), property.getMember());
+            return inclusion != null && inclusion.getValueInclusion() == JsonInclude.Include.NON_ABSENT;
         }
 
         @Override
         protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> standard) {
-            return new Reader(standard, type);
+            return new Reader(standard, type, isOmittedIfEmpty);
         }
 
         @Override
         public @Nullable Object getAbsentValue(DeserializationContext context) {
-            boolean isActive =
-                    isForCaller(context) || LibraryFeature.EMPTY_REFERENCES.isActiveAt(ApplyScope.stateLevel());
+            boolean isActive = isForCaller(context) || ChangeScope.isActiveForThread(LibraryFeature.EMPTY_REFERENCES);
             if (!isActive || asksForNull(context)) {
                 return _delegatee.getAbsentValue(context);
             }
@@ -112,7 +135,8 @@ final class EmptyReferences extends JacksonModule implements Deserializers {
 
         @Override
         public @Nullable Object getNullValue(DeserializationContext context) {
-            return isForCaller(context) && isFilledByNull(type) ? empty() : _delegatee.getNullValue(context);
+            boolean isEmpty = !isOmittedIfEmpty && isForCaller(context) && isFilledByNull(type);
+            return isEmpty ? empty() : _delegatee.getNullValue(context);
         }
 
         /** An application's mapper may tell an absent reference from an empty one. Jackson 3.0.0 lacks the feature. */

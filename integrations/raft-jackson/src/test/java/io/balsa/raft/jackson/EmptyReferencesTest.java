@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.util.ArrayList;
@@ -43,6 +45,8 @@ final class EmptyReferencesTest {
     }
 
     record Tree(Optional<JsonNode> body) implements Holder {}
+
+    record Omitted(@JsonInclude(Include.NON_ABSENT) Optional<JsonNode> body) {}
 
     record Value(Optional<ValueNode> body) implements Holder {}
 
@@ -95,10 +99,35 @@ final class EmptyReferencesTest {
 
     @ParameterizedTest
     @MethodSource("holders")
-    <T extends Holder> void reachesACallerHoweverItIsWritten(Class<T> type) {
+    <T extends Holder> void reachesACaller(Class<T> type) {
+        T empty = protocol(type).queryResults().decode(NULL);
+
+        assertThat(empty.body()).isEmpty();
         for (Codec<T> codec : List.of(protocol(type).results(), protocol(type).queryResults())) {
             assertThat(codec.decode(ABSENT).body()).isEmpty();
-            assertThat(codec.decode(NULL).body()).isEmpty();
+            assertThat(codec.decode(within(3, STABLE, () -> codec.encode(empty)))
+                            .body())
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void isToldApartFromAJsonNullInTheResultOfACommand() {
+        Codec<Tree> results = protocol(Tree.class).results();
+        Codec<Many> lists = protocol(Many.class).results();
+        Many many = new Many(List.of(Optional.empty()), Map.of("a", Optional.empty()));
+
+        assertThat(results.decode(within(3, STABLE, () -> results.encode(JSON_NULL))))
+                .isEqualTo(JSON_NULL);
+        assertThat(lists.decode(lists.encode(many))).isEqualTo(many);
+    }
+
+    @Test
+    void isToldApartFromAJsonNullInTheResultOfAQueryOnlyIfItIsLeftOut() {
+        for (Tree value : List.of(EMPTY, JSON_NULL)) {
+            assertThat(answered(Omitted.class, new Omitted(value.body())).body())
+                    .isEqualTo(value.body());
+            assertThat(protocol(Tree.class).queryResults().encode(value)).isEqualTo(NULL);
         }
     }
 

@@ -16,11 +16,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.IntNode;
+import tools.jackson.databind.node.NullNode;
 
 @DisplayName("MissingDocumentTest: On real nodes, a missing document")
 final class MissingDocumentTest {
@@ -53,10 +55,8 @@ final class MissingDocumentTest {
             see("command", command);
             rows.put(1L, command.body().filter(JsonNode::isNumber).isPresent() ? command : NONE);
             see("row", row());
-            see(
-                    "helper",
-                    CompletableFuture.supplyAsync(this::row, task -> new Thread(task).start())
-                            .join());
+            see("helper", onNewThread(this::row));
+            see("helper's codec", onNewThread(Store::decodeNone));
             return NONE;
         }
 
@@ -64,6 +64,10 @@ final class MissingDocumentTest {
         protected Document read(String query) {
             see("query", row());
             return new Document(row().body().filter(JsonNode::isNumber));
+        }
+
+        static Document decodeNone() {
+            return PROTOCOL.commands().decode(PROTOCOL.commands().encode(NONE));
         }
 
         private Document row() {
@@ -93,7 +97,7 @@ final class MissingDocumentTest {
     }
 
     @Test
-    void isEmptyForCallersAtOnceAndForTheStateMachineFromLevel6() throws Exception {
+    void isEmptyInAnAnswerAtOnceAndForTheStateMachineFromLevel6() throws Exception {
         Store store = new Store();
         nodes.config(config -> config.forwardProposals(true));
         RaftNode node = nodes.start(nodes.builder(1, 3).stateMachine(store));
@@ -101,13 +105,22 @@ final class MissingDocumentTest {
         get(node.awaitLeader());
         var client = PROTOCOL.client(node);
 
-        assertThat(get(client.propose(NONE))).isEqualTo(NONE);
+        assertThat(get(client.propose(NONE)).body())
+                .as("below level 3, a command's result has the same bytes for both")
+                .contains(NullNode.getInstance());
         assertThat(get(client.read(""))).isEqualTo(NONE);
+        assertThat(onNewThread(Store::decodeNone)).as("beside the node").isEqualTo(NONE);
         assertThat(node.levels().orElseThrow().library())
                 .as("without the third member")
                 .isEqualTo(1);
         assertThat(store.seen)
-                .containsOnly("check present", "command present", "row present", "helper present", "query present");
+                .containsOnly(
+                        "check present",
+                        "command present",
+                        "row present",
+                        "helper present",
+                        "helper's codec present",
+                        "query present");
 
         nodes.start(nodes.builder(3, 3).stateMachine(new Store()));
         await().ignoreExceptions()
@@ -119,12 +132,24 @@ final class MissingDocumentTest {
 
         assertThat(get(client.propose(NONE))).isEqualTo(NONE);
         assertThat(get(client.read(""))).isEqualTo(NONE);
-        assertThat(store.seen).containsOnly("check empty", "command empty", "row empty", "helper empty", "query empty");
+        assertThat(store.seen)
+                .containsOnly(
+                        "check empty",
+                        "command empty",
+                        "row empty",
+                        "helper empty",
+                        "helper's codec empty",
+                        "query empty");
     }
 
     @Test
     void inTheInitialStateIsReadAsEarlierReleasesReadIt() {
         assertThat(new Store().initial.get().body()).isPresent();
+    }
+
+    private static Document onNewThread(Supplier<Document> work) {
+        return CompletableFuture.supplyAsync(work, task -> new Thread(task).start())
+                .join();
     }
 
     private static <T> T get(Future<T> future) throws Exception {
