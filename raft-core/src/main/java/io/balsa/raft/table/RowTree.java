@@ -74,6 +74,14 @@ public final class RowTree<K extends Comparable<? super K>, V> {
         return at < 0 ? null : Map.entry((K) leaf.key(at), (V) leaf.slot(at));
     }
 
+    /** The tree's own object for this key; null if there is no such row. */
+    @SuppressWarnings("unchecked") // put is the only source of keys
+    public @Nullable K storedKey(K key) {
+        TreeNode leaf = leafOf(key);
+        int at = leaf.find(key);
+        return at < 0 ? null : (K) leaf.key(at);
+    }
+
     private TreeNode leafOf(K key) {
         TreeNode node = root;
         while (!node.isLeaf()) {

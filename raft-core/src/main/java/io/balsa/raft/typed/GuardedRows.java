@@ -3,7 +3,9 @@ package io.balsa.raft.typed;
 import io.balsa.raft.runtime.state.ChangeScope;
 import io.balsa.raft.table.KeyRange;
 import io.balsa.raft.table.RowTree;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GuardedRows<K extends Comparable<? super K>> {
 
+    private static final int MAX_WRITTEN_KEYS = 32;
     private static final int MIN_READ_ATTEMPTS = 3;
     private static final long READ_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -28,6 +31,8 @@ final class GuardedRows<K extends Comparable<? super K>> {
     // The change that wrote last. Guarded by the lock.
     private @Nullable ChangeScope writer;
     private long writtenIn;
+    private final List<K> writtenKeys = new ArrayList<>(0);
+    private boolean hasWrittenMore; // than those keys
 
     GuardedRows(String table) {
         this.table = table;
@@ -51,9 +56,20 @@ final class GuardedRows<K extends Comparable<? super K>> {
     }
 
     byte @Nullable [] get(K key) {
-        lockToRead();
+        lockToRead(key);
         try {
             return tree.get(key);
+        } finally {
+            unlock();
+        }
+    }
+
+    /** The table's own object for this key; null if there is no such row. */
+    @Nullable
+    K storedKey(K key) {
+        lockToRead(key);
+        try {
+            return tree.storedKey(key);
         } finally {
             unlock();
         }
@@ -87,11 +103,11 @@ final class GuardedRows<K extends Comparable<? super K>> {
         };
     }
 
-    /** Returns whether the key is new. */
+    /** Returns whether the key is new. The key object must never change, because the undo step keeps it. */
     boolean put(@Nullable ChangeScope scope, K key, byte[] row) {
         lock();
         try {
-            if (scope == null || !beginWrite(scope)) {
+            if (scope == null || !beginWrite(scope, key)) {
                 return tree.put(key, row);
             }
             byte[] old = tree.exchange(key, row);
@@ -107,7 +123,7 @@ final class GuardedRows<K extends Comparable<? super K>> {
         lock();
         try {
             Map.Entry<K, byte[]> old = tree.row(key);
-            if (old != null && scope != null && beginWrite(scope)) {
+            if (old != null && scope != null && beginWrite(scope, old.getKey())) {
                 scope.onUndo(() -> undo(old.getKey(), old.getValue()));
             }
             return old != null && tree.remove(key);
@@ -120,7 +136,7 @@ final class GuardedRows<K extends Comparable<? super K>> {
     void replace(@Nullable ChangeScope scope, RowTree<K, byte[]> rows) {
         lock();
         try {
-            if (scope != null && beginWrite(scope)) {
+            if (scope != null && beginWrite(scope, null)) {
                 undoToCapture(scope);
             }
             tree.adopt(rows);
@@ -129,15 +145,26 @@ final class GuardedRows<K extends Comparable<? super K>> {
         }
     }
 
-    /** Returns whether the write needs an undo step of its own. One capture undoes a whole change that is sure to be discarded. */
-    private boolean beginWrite(ChangeScope scope) {
+    /**
+     * Returns whether the write needs an undo step of its own. One capture undoes a whole change that is sure to be discarded.
+     *
+     * @param key null for all keys
+     */
+    private boolean beginWrite(ChangeScope scope, @Nullable K key) {
         long change = scope.threads().change();
         if (!scope.equals(writer) || writtenIn != change) {
             writer = scope;
             writtenIn = change;
+            writtenKeys.clear();
+            hasWrittenMore = false;
             if (scope.discardsWrites()) {
                 undoToCapture(scope);
             }
+        }
+        if (key == null || writtenKeys.size() == MAX_WRITTEN_KEYS) {
+            hasWrittenMore = true;
+        } else {
+            writtenKeys.add(key);
         }
         return scope.needsUndoStep() && !scope.discardsWrites();
     }
@@ -152,7 +179,7 @@ final class GuardedRows<K extends Comparable<? super K>> {
     }
 
     private <T extends @Nullable Object> T read(Supplier<T> reader) {
-        lockToRead();
+        lockToRead(null);
         try {
             return reader.get();
         } finally {
@@ -160,14 +187,18 @@ final class GuardedRows<K extends Comparable<? super K>> {
         }
     }
 
-    /** Waits for a change that has written rows, unless this thread works for that change. */
-    private void lockToRead() {
+    /**
+     * Waits for a change that has written this key, unless this thread works for that change.
+     *
+     * @param key null for all keys
+     */
+    private void lockToRead(@Nullable K key) {
         long startNanos = 0;
         for (int attempt = 0; ; attempt++) {
             lock();
             ChangeScope scope = writer;
             long change = writtenIn;
-            if (scope == null || !scope.threads().isForeign(change)) {
+            if (scope == null || !scope.threads().isForeign(change) || (key != null && !isWritten(key))) {
                 return;
             }
             unlock();
@@ -178,6 +209,20 @@ final class GuardedRows<K extends Comparable<? super K>> {
                         + " writing it; read it in a query, or let a query return the stream of a range");
             }
             var unused = scope.threads().includesThread(change);
+        }
+    }
+
+    /** Releases the lock if the comparison throws. */
+    private boolean isWritten(K key) {
+        try {
+            boolean isWritten = hasWrittenMore;
+            for (int i = 0; !isWritten && i < writtenKeys.size(); i++) {
+                isWritten = writtenKeys.get(i).compareTo(key) == 0;
+            }
+            return isWritten;
+        } catch (RuntimeException | Error e) {
+            unlock();
+            throw e;
         }
     }
 

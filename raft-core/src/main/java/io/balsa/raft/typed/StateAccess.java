@@ -1,21 +1,27 @@
 package io.balsa.raft.typed;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ChangeScope;
 import io.balsa.raft.runtime.state.TypedState;
 import io.balsa.raft.table.RowTree;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Ties one state machine to the {@link ChangeScope} of its node, and says what the calling thread may do with the state. Thread-safe. */
 final class StateAccess extends TypedState {
+
+    private static final Set<String> CAPTURES = Set.of("snapshot", "captureContents");
 
     private final TypedStateMachine<?, ?, ?, ?> machine;
     private volatile @Nullable ChangeScope joined;
     private final ViewQueries views = new ViewQueries();
     private boolean isInQuery; // on the apply thread; queries on views do not set it
+    private volatile boolean warnedOfCapture;
 
     StateAccess(TypedStateMachine<?, ?, ?, ?> machine) {
         this.machine = machine;
@@ -110,7 +116,7 @@ final class StateAccess extends TypedState {
     }
 
     /**
-     * The scope whose open change a write by this thread belongs to; null if the state machine has no node.
+     * The scope whose open change a write by this thread belongs to; null if the state machine has no node, or is being captured.
      *
      * @throws IllegalStateException if only this replica would change
      */
@@ -121,9 +127,28 @@ final class StateAccess extends TypedState {
         }
         ChangeScope scope = joinCurrent();
         if (scope == null ? isInQuery || views.isAnyRunning() : !scope.admitsWrite()) {
-            throw writtenOutside(table);
+            requireCapture(table);
+            return null;
         }
         return scope;
+    }
+
+    /** A state machine may flush a cache of rows when it is captured. The stack also shows a wrapper's capture, and the testkit's. */
+    private void requireCapture(String table) {
+        boolean isCapturing = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames -> frames.anyMatch(frame -> StateMachine.class.isAssignableFrom(frame.getDeclaringClass())
+                        && CAPTURES.contains(frame.getMethodName())));
+        if (!isCapturing) {
+            throw writtenOutside(table);
+        }
+        if (!warnedOfCapture) {
+            warnedOfCapture = true;
+            LoggerFactory.getLogger(StateTable.class)
+                    .warn(
+                            "Table {} is written in snapshot() or captureContents(), which each replica calls at other times. That is safe"
+                                    + " only if no command or query can tell, as when a cache is flushed; make any other change in a command",
+                            table);
+        }
     }
 
     private static IllegalStateException writtenOutside(String table) {

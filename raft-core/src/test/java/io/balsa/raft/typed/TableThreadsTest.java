@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateContents;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.typed.TableMachines.Bare;
@@ -19,11 +23,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -36,9 +43,29 @@ class TableThreadsTest {
     private static final String OUTSIDE = "table rows is written outside a command";
 
     private static final class Machine extends Bare {
+        final Map<Long, Long> cache = new TreeMap<>();
         final StateTable<Long, Long> rows = declareTable("rows", Codec.int64(), Codec.int64());
         final State<Long> counter = state(0L, Codec.int64());
+        final StateTable<ByteBuffer, Long> byBytes = declareTable(
+                "rows-by-bytes", Codec.<ByteBuffer>of(key -> key.array().clone(), ByteBuffer::wrap), Codec.int64());
         volatile Runnable next = () -> {};
+
+        @Override
+        public Optional<SnapshotWriter> snapshot() {
+            flush();
+            return super.snapshot();
+        }
+
+        @Override
+        public Optional<StateContents> captureContents() throws IOException {
+            flush();
+            return super.captureContents();
+        }
+
+        void flush() {
+            cache.forEach((key, value) -> rows.put(key, value));
+            cache.clear();
+        }
 
         @Override
         protected String execute(String command) {
@@ -133,6 +160,7 @@ class TableThreadsTest {
             fail();
         });
         await().until(() -> rows.size() == 199);
+        assertThat(rows.get(2L)).as("a row that the command has not written").contains(1L);
         FutureTask<Boolean> read = startWaiting(() -> rows.contains(1L));
         FutureTask<Long> scan = startWaiting(() -> sum(rows.range().stream()));
         FutureTask<Boolean> write = startWaiting(() -> rows.remove(2L));
@@ -143,6 +171,71 @@ class TableThreadsTest {
         assertThat(read.get()).isTrue();
         assertThat(scan.get()).isEqualTo(200);
         assertThatThrownBy(write::get).hasMessageContaining(OUTSIDE);
+    }
+
+    @Test
+    void readWaitsForAnyRowOfACommandThatWritesMany() throws Exception {
+        CompletableFuture<Applied> command = propose(() -> {
+            LongStream.range(0, 200).forEach(rows::remove);
+            while (!mayEnd.get()) {
+                Thread.onSpinWait();
+            }
+            fail();
+        });
+        await().until(() -> rows.size() == 0);
+        FutureTask<Boolean> read = startWaiting(() -> rows.contains(199L));
+
+        mayEnd.set(true);
+
+        assertThatThrownBy(command::join).hasRootCauseInstanceOf(CommandFailedException.class);
+        assertThat(read.get()).isTrue();
+    }
+
+    @Test
+    void captureMayFlushACacheButAQueryMayNot() {
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
+            propose(() -> machine.cache.put(1L, 5L)).join();
+            node.snapshots().trigger().join();
+            propose(() -> machine.cache.put(2L, 6L)).join();
+            node.read(ReadPolicy.LINEARIZABLE, () -> {
+                        assertThatThrownBy(machine::flush).hasMessageStartingWith(OUTSIDE);
+                        return assertDoesNotThrow(machine::captureContents);
+                    })
+                    .join();
+
+            assertThat(rows.get(1L)).contains(5L);
+            assertThat(rows.get(2L)).contains(6L);
+            assertThat(log.containing("Table rows is written in snapshot()")).hasSize(1);
+        }
+    }
+
+    @Test
+    void threadForWhichTheCommandPollsMayWrite() {
+        propose(() -> {
+                    FutureTask<Boolean> helper = new FutureTask<>(() -> rows.remove(1L));
+                    new Thread(helper).start();
+                    while (!helper.isDone()) {
+                        LockSupport.parkNanos(1_000_000_000L / 4);
+                    }
+                })
+                .join();
+
+        assertThat(rows.size()).isEqualTo(199);
+    }
+
+    @Test
+    void undoFindsTheRowOfAKeyObjectThatTheCommandReuses() {
+        ByteBuffer key = ByteBuffer.allocate(1);
+        propose(() -> machine.byBytes.put(key, 1L)).join();
+
+        CompletableFuture<Applied> command = propose(() -> {
+            machine.byBytes.put(key, 2L);
+            key.put(0, (byte) 7);
+            fail();
+        });
+
+        assertThatThrownBy(command::join).hasRootCauseInstanceOf(CommandFailedException.class);
+        assertThat(machine.byBytes).containsExactly(Map.entry(ByteBuffer.allocate(1), 1L));
     }
 
     private static <T> FutureTask<T> startWaiting(Callable<T> work) {

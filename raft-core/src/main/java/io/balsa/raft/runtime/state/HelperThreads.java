@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 final class HelperThreads {
 
     enum Verdict {
-        /** The command waits for another thread's work, or runs a parallel stream and the asking thread is a pool's worker. */
+        /** The command waits or polls for another thread's work, or runs a parallel stream and the asking thread is a pool's worker. */
         HELPER,
         /** The command has ended. */
         UNRELATED,
-        /** The command goes on, and may be polling for the asking thread or need a lock that this thread holds. */
+        /** The command goes on, and may be spinning for the asking thread or need a lock that this thread holds. */
         UNCLEAR
     }
 
@@ -66,7 +66,7 @@ final class HelperThreads {
             } else if (helps) {
                 return Verdict.HELPER;
             } else if (spentNanos.merge(activity, pause, Long::sum) > activity.patienceNanos) {
-                return Verdict.UNCLEAR;
+                return activity == Activity.SLEEPS ? Verdict.HELPER : Verdict.UNCLEAR;
             }
             LockSupport.parkNanos(pause);
         }
