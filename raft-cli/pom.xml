@@ -15,7 +15,7 @@
   <properties>
     <executable.name>balsa</executable.name>
     <executable.main>io.balsa.raft.cli.BalsaMain</executable.main>
-    <bundled.libraries>jackson/ logback/ picocli/ slf4j/</bundled.libraries>
+    <bundled.libraries>hdrhistogram/ jackson/ latencyutils/ logback/ micrometer/ picocli/ prometheus/ protobuf/ slf4j/</bundled.libraries>
   </properties>
 
   <dependencies>
@@ -30,6 +30,17 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>raft-storage-file</artifactId>
+    </dependency>
+    <!-- Only "balsa witness" needs these two, and programs that embed the commands do not get that command. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-micrometer</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -7,6 +7,7 @@ import io.balsa.raft.cli.coordination.LockCommands;
 import io.balsa.raft.cli.host.GroupCommands;
 import io.balsa.raft.cli.host.HostCommands;
 import io.balsa.raft.cli.verify.VerifyCommand;
+import io.balsa.raft.cli.witness.WitnessCommand;
 import io.balsa.raft.version.Release;
 import java.io.File;
 import picocli.CommandLine;
@@ -27,6 +28,7 @@ import picocli.CommandLine.ScopeType;
             GroupCommands.class,
             HostCommands.class,
             VerifyCommand.class,
+            WitnessCommand.class,
             KeyCommands.class,
             LeaseCommands.class,
             LockCommands.class

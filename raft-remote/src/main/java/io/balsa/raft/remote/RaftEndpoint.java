@@ -30,6 +30,7 @@ import io.balsa.raft.remote.server.BatchRoute;
 import io.balsa.raft.remote.server.Dispatcher;
 import io.balsa.raft.remote.server.Groups;
 import io.balsa.raft.remote.server.JettyListener;
+import io.balsa.raft.remote.server.LeaderRedirect;
 import io.balsa.raft.remote.server.WatchDispatcher;
 import io.balsa.raft.remote.server.WatchRoute;
 import io.balsa.raft.runtime.request.WrappedCalls;
@@ -296,6 +297,9 @@ public final class RaftEndpoint implements AutoCloseable {
             int maxRequests = (routes.size() + 1) * limits.maxConcurrentRequests(); // refused uploads count as a route
             JettyListener listener =
                     new JettyListener("raft-" + groups.self().value() + "-endpoint", address, tls, maxRequests, router);
+            if (extraRoutes.stream().anyMatch(route -> route.handler() instanceof LeaderRedirect)) {
+                listener.acceptAmbiguousPaths();
+            }
             URI uri = EndpointAddress.parse(
                     advertised.orElse(local.getHost() + ":" + listener.port()), tls.isPresent() ? "https" : "http");
             return new RaftEndpoint(groups, uri, router, live, watches, Optional.of(listener));

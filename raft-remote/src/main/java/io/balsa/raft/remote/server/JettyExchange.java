@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
@@ -27,7 +28,8 @@ record JettyExchange(Request request, Response response) implements Exchange {
 
     @Override
     public String path() {
-        return Objects.requireNonNullElse(request.getHttpURI().getDecodedPath(), "/");
+        HttpURI uri = request.getHttpURI(); // an ambiguous path stays undecoded, so that it cannot pass for another
+        return Objects.requireNonNullElse(uri.isAmbiguous() ? uri.getPath() : uri.getDecodedPath(), "/");
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLContext;
+import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.io.EofException;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
@@ -48,6 +49,7 @@ public final class JettyListener implements AutoCloseable {
     /** At the connection limit, connections that are idle for this long make way for new ones. */
     private static final long CROWDED_IDLE_MILLIS = 1000;
 
+    private final HttpConfiguration http = new HttpConfiguration();
     private final Server server;
     private final ServerConnector connector;
     private final Optional<SSLContext> tls;
@@ -75,7 +77,6 @@ public final class JettyListener implements AutoCloseable {
         threads.setName(name);
         threads.setStopTimeout(1000);
         server = new Server(threads, null, new HeapBufferPool());
-        HttpConfiguration http = new HttpConfiguration();
         http.setSendServerVersion(false);
         http.setHeaderCacheSize(0); // each connection's cache is large, and would match tokens case-insensitively
         http.addCustomizer(new SecureRequestCustomizer(false));
@@ -108,6 +109,11 @@ public final class JettyListener implements AutoCloseable {
         factory.setIncludeProtocols("TLSv1.3");
         factory.setWantClientAuth(true);
         return factory;
+    }
+
+    /** Stops refusing paths such as {@code /kv/a%2Fb}, which a {@link LeaderRedirect} must pass on. */
+    public void acceptAmbiguousPaths() {
+        http.setUriCompliance(UriCompliance.UNSAFE);
     }
 
     public Optional<SSLContext> tls() {

@@ -1,0 +1,83 @@
+package io.balsa.raft.cli.witness;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.text.Durations;
+import io.balsa.raft.text.Sizes;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+import picocli.CommandLine.Option;
+
+/** The witness's {@link RaftConfig}. {@code --set} calls the builders by reflection, so that a new setting needs no new option. */
+final class ConfigOptions {
+
+    private static final String SNAPSHOTS = "snapshots.";
+
+    private static final Map<Class<?>, Function<String, Object>> PARSERS = Map.of(
+            Duration.class, Durations::parse,
+            long.class, Sizes::parse,
+            int.class, text -> Math.toIntExact(Sizes.parse(text)),
+            double.class, Double::valueOf,
+            boolean.class, ConfigOptions::parseBoolean);
+
+    private final RaftConfig.Builder config = RaftConfig.builder().transferOnClose(true);
+
+    @Option(
+            names = "--set",
+            paramLabel = "NAME=VALUE",
+            description = "A setting of the peers' RaftConfig, such as maxCommandBytes=8MiB or"
+                    + " snapshots.everyEntries=50000. May be repeated.")
+    private Map<String, String> settings = new LinkedHashMap<>();
+
+    @Option(names = "--election-timeout", paramLabel = "DURATION", description = "The peers' value (default: 1s).")
+    void electionTimeout(Duration timeout) {
+        config.electionTimeout(timeout);
+    }
+
+    @Option(names = "--heartbeat", paramLabel = "DURATION", description = "The peers' value (default: 100ms or less).")
+    void heartbeat(Duration interval) {
+        config.heartbeatInterval(interval);
+    }
+
+    @Option(names = "--lease-reads", description = "Give this if the peers serve lease reads.")
+    void leaseReads(boolean enabled) {
+        config.leaseReads(enabled);
+    }
+
+    RaftConfig config() {
+        SnapshotConfig.Builder snapshots = SnapshotConfig.builder();
+        settings.forEach((name, value) -> {
+            try {
+                boolean nested = name.startsWith(SNAPSHOTS);
+                set(nested ? snapshots : config, name.substring(nested ? SNAPSHOTS.length() : 0), value);
+            } catch (IllegalArgumentException | ArithmeticException | ReflectiveOperationException e) {
+                throw new IllegalArgumentException("--set " + name + "=" + value + ": " + e.getMessage(), e);
+            }
+        });
+        return config.snapshots(snapshots.build()).build();
+    }
+
+    private static void set(Object builder, String name, String value) throws ReflectiveOperationException {
+        for (Method setter : builder.getClass().getMethods()) {
+            boolean matches = setter.getName().equals(name)
+                    && setter.getParameterCount() == 1
+                    && setter.getReturnType() == builder.getClass();
+            Function<String, Object> parser = matches ? PARSERS.get(setter.getParameterTypes()[0]) : null;
+            if (parser != null) {
+                setter.invoke(builder, parser.apply(value));
+                return;
+            }
+        }
+        throw new IllegalArgumentException("no duration, number or switch of RaftConfig has this name");
+    }
+
+    private static boolean parseBoolean(String text) {
+        if (!text.equals("true") && !text.equals("false")) {
+            throw new IllegalArgumentException("the value must be true or false");
+        }
+        return text.equals("true");
+    }
+}
