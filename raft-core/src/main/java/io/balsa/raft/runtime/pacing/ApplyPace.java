@@ -65,7 +65,7 @@ public final class ApplyPace {
     private final ApplyCost cost;
     private final CommitCost commits;
     private final CommitPauses pauses = new CommitPauses();
-    private final SizeTrial trial;
+    private final SizeProbe sizeProbe;
     private float recentCommands; // applied shortly before sampledNanos
     private int idleWindow = FIRST_WINDOW;
     private float delayNanos; // the longest recent time between commands, without commits and waits
@@ -88,7 +88,7 @@ public final class ApplyPace {
         this.targetNanos = targetNanos;
         cost = new ApplyCost(targetNanos, MAX_DELAY_NANOS, batches);
         commits = new CommitCost(targetNanos / SHORT_COMMIT_DIVISOR);
-        trial = new SizeTrial(targetNanos, FIRST_WINDOW, load);
+        sizeProbe = new SizeProbe(targetNanos, FIRST_WINDOW, load);
         long nowNanos = clock.nanoTime();
         sampledNanos = nowNanos;
         backlogSinceNanos = nowNanos;
@@ -118,7 +118,7 @@ public final class ApplyPace {
     public long affordable(long extraNanos) {
         int least = Math.max(sharesThread() ? 1 : MIN_WINDOW, cost.probeCommands());
         long commands = (long) (windowNanos(extraNanos, cost.callNanos() + commits.meanNanos()) / cost.commandNanos());
-        return Math.max(least, Math.min(commands, Math.max(trial.commands(), affordableWithCommits(extraNanos))));
+        return Math.max(least, Math.min(commands, Math.max(sizeProbe.commands(), affordableWithCommits(extraNanos))));
     }
 
     private long affordableWithCommits(long extraNanos) {
@@ -159,7 +159,7 @@ public final class ApplyPace {
 
     private long backlogEntries() {
         long window = Math.max(FIRST_WINDOW, Math.min(Integer.MAX_VALUE, affordableWithCommits(0)));
-        return Math.max(2 * window, Math.max(trial.commands(), catchUpEntries()));
+        return Math.max(2 * window, Math.max(sizeProbe.commands(), catchUpEntries()));
     }
 
     /** A follower's window holds back no command, so short transactions would only make it fall further behind. */
@@ -219,9 +219,12 @@ public final class ApplyPace {
         return recentCommands * memoryNanos / (memoryNanos + Math.max(0, nowNanos - sampledNanos));
     }
 
-    /** About how long this many commands take; 0 while that is unknown. Their commits count only once a trial has failed to shorten them. */
+    /**
+     * About how long this many commands take; 0 while that is unknown. Their commits count only once a size probe has failed to shorten
+     * them.
+     */
     public long nanosFor(long commands) {
-        return nanosFor(commands, trial.isResting());
+        return nanosFor(commands, sizeProbe.isResting());
     }
 
     private long nanosFor(long commands, boolean withCommits) {
@@ -229,7 +232,7 @@ public final class ApplyPace {
         return (long) (commands * (cost.marginalNanos() + commitNanos) / share());
     }
 
-    /** About how long this many commands delay the reads if they are appended at once, which a trial cannot undo. */
+    /** About how long this many commands delay the reads if they are appended at once, which a size probe cannot undo. */
     public long nanosForBacklog(long commands) {
         return nanosFor(commands, true);
     }
@@ -329,7 +332,7 @@ public final class ApplyPace {
         long commandNanos = commandsUntilNanos - commandsSinceNanos + (long) (callbackNanos * commands);
         long idleNanos = nowNanos - nanos - sampledNanos - (long) (callbackNanos * lastCommands);
         cost.add(commands, commandNanos, idleNanos, Math.min((double) targetNanos, windowNanos()));
-        trial.add(commands, nowNanos - commandsSinceNanos, idleNanos, maxWindowNanos(0));
+        sizeProbe.add(commands, nowNanos - commandsSinceNanos, idleNanos, maxWindowNanos(0));
         lastCommands = commands;
         recentCommands = (float) (recentCommands(nowNanos) + commands);
         idleWindow = Math.min(IDLE_WINDOW, idleWindow + commands);

@@ -342,7 +342,7 @@ class ApplyPaceTest {
 
     @ParameterizedTest
     @CsvSource({"1, 0", "31, 1"})
-    void aLevelBacklogCostsALongTrialOnlyAtTheLimitOfPendingBytes(int pendingMebibytes, int longTrials) {
+    void aLevelBacklogCostsALongSizeProbeOnlyAtTheLimitOfPendingBytes(int pendingMebibytes, int longProbes) {
         pending.add((long) pendingMebibytes << 20);
         List<Integer> sizes = new ArrayList<>();
 
@@ -351,12 +351,12 @@ class ApplyPaceTest {
             return size * 5L * MILLI;
         });
 
-        assertThat(sizes).filteredOn(size -> size * 5 > 1700).hasSize(longTrials);
+        assertThat(sizes).filteredOn(size -> size * 5 > 1700).hasSize(longProbes);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 5})
-    void oneSlowCommitEndsTheTrialOnlyBriefly(int slowCommit) {
+    void oneSlowCommitEndsTheSizeProbeOnlyBriefly(int slowCommit) {
         AtomicInteger commits = new AtomicInteger();
         AtomicInteger beforeOpening = new AtomicInteger();
 
@@ -370,7 +370,7 @@ class ApplyPaceTest {
 
     @ParameterizedTest
     @CsvSource({"false, 0", "true, 1"})
-    void aNodeThatRefusesCommandsRisksALongTrialButOnlyOnce(boolean refusesLate, int longTrials) {
+    void aNodeThatRefusesCommandsRisksALongSizeProbeButOnlyOnce(boolean refusesLate, int longProbes) {
         pace = refusesLate ? refusingPace() : pace(false);
         List<Integer> sizes = new ArrayList<>();
 
@@ -382,7 +382,7 @@ class ApplyPaceTest {
         }
 
         assertThat(sizes).allMatch(size -> size * 5 < 2500);
-        assertThat(sizes).filteredOn(size -> size * 5 > 1700).hasSize(longTrials);
+        assertThat(sizes).filteredOn(size -> size * 5 > 1700).hasSize(longProbes);
     }
 
     @Test

@@ -30,7 +30,7 @@ class ApplyWindowTest {
 
     @Test
     @Tag("long")
-    void theDefaultWindowRefusesThatLoadUntilItsLongTrial() {
+    void theDefaultWindowRefusesThatLoadUntilItsLongSizeProbe() {
         HealthyRun narrow = levellingOffLate(/* isWide= */ false);
 
         assertThat(narrow.run(RULES)).isEmpty();

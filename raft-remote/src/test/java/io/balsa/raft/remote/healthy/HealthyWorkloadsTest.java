@@ -34,7 +34,7 @@ class HealthyWorkloadsTest {
 
     /**
      * A long batch that a stream reads, the removal of a leader with remote clients, transactions that span a monitor's periods,
-     * batches that shrink slowly on a crowded host, and a trial of large transactions under overload.
+     * batches that shrink slowly on a crowded host, and a size probe under overload.
      */
     @Test
     @Tag("long")

@@ -7,7 +7,7 @@ import io.balsa.raft.testkit.Draws;
 
 /**
  * A database whose commands cost nearly nothing and whose commits take long, and what its callers may suffer. A plain queue would serve
- * each steady load here in large transactions. A leader must find that size by trial, and must not risk it for an import.
+ * each steady load here in large transactions. A leader must find that size by probing, and must not risk it for an import.
  * The bounds leave a margin above the worst that release 7 did in over a thousand seeds.
  *
  * @param commandNanos what each command adds to a commit, unless commits are erratic
@@ -29,15 +29,15 @@ record SlowCommits(
     private static final int MAX_SLOW_IN_A_ROW = 4;
 
     enum Shape {
-        /** Commits level off within the first trial's limit. */
+        /** Commits level off within the first size probe's limit. */
         LEVELS_OFF,
-        /** Commits level off only within the long trial's limit, or a wide window's. */
+        /** Commits level off only within the long size probe's limit, or a wide window's. */
         LEVELS_OFF_LATE,
         /** From the first command, every other commit is slow, at random. */
         ERRATIC,
         /** The same after three seconds of quick commits. */
         TURNS_ERRATIC,
-        /** An import that outlasts the wait for a long trial. Its commits grow in proportion, so no trial helps. */
+        /** An import that outlasts the wait for a long size probe. Its commits grow in proportion, so no size probe helps. */
         IMPORT
     }
 
@@ -105,12 +105,15 @@ record SlowCommits(
         return shape == Shape.LEVELS_OFF_LATE ? 45 * SECOND : durationNanos();
     }
 
-    /** An import's reads must not meet the long trial of eight targets. They may meet the first trial, of 192 commands, and the next commit. */
+    /**
+     * An import's reads must not meet the long size probe of eight targets. They may meet the first size probe, of 192 commands, and the
+     * next commit.
+     */
     long maxReadNanos() {
         long targetNanos = isWide ? SECOND : SECOND / 4;
         return switch (shape) {
             case IMPORT -> Math.max(6 * targetNanos, 2 * 192 * commandNanos);
-            case LEVELS_OFF_LATE -> 6 * SECOND; // the long trial, and the backlog after it
+            case LEVELS_OFF_LATE -> 6 * SECOND; // the long size probe, and the backlog after it
             case LEVELS_OFF, ERRATIC, TURNS_ERRATIC -> 3 * longestNanos + SECOND;
         };
     }

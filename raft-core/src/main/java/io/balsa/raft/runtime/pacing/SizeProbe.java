@@ -3,10 +3,10 @@ package io.balsa.raft.runtime.pacing;
 /**
  * Lets a database's transactions grow until one overruns (ADR 173). Small transactions make each command look dear if the disk is erratic,
  * or if commits level off because commands share pages. Only a larger transaction shows that. A node whose load has outrun it for long
- * risks more in a <em>long trial</em>, whose limit stands until a transaction overruns that too. Threads use this class as they use
- * {@link ApplyCost}.
+ * risks more in a <em>long size probe</em>, whose limit stands until a transaction overruns that too. Threads use this class as they
+ * use {@link ApplyCost}.
  */
-final class SizeTrial {
+final class SizeProbe {
 
     // A read may wait this many targets if the cost grows in proportion.
     private static final int RISKED_TARGETS = 3;
@@ -17,15 +17,15 @@ final class SizeTrial {
 
     private static final int MAX_GROWTH = 4;
 
-    /** The first trial may hold this many first windows. A read can already meet a larger burst after an idle time. */
+    /** The first size probe may hold this many first windows. A read can already meet a larger burst after an idle time. */
     private static final int BURST_WINDOWS = 3;
 
-    // The trial rests for a multiple of an overrun's length. The disk may have caused the first one, so the multiple
-    // starts small.
+    // The size probe rests for a multiple of an overrun's length. The disk may have caused the first one, so the
+    // multiple starts small.
     private static final int FIRST_REST_FACTOR = 2;
     private static final int MAX_REST_FACTOR = 32;
 
-    // A long trial follows an overload of this many targets. Each one that overruns multiplies the number.
+    // A long size probe follows an overload of this many targets. Each one that overruns multiplies the number.
     private static final int FIRST_PATIENCE_TARGETS = 80;
     private static final int PATIENCE_GROWTH = 64;
 
@@ -44,9 +44,9 @@ final class SizeTrial {
     private boolean isLong;
     private boolean resting;
     private int burstCommands; // 0 after the first overrun
-    private double smallCostNanos; // the lowest cost per command in a transaction that needed no trial
+    private double smallCostNanos; // the lowest cost per command in a transaction that needed no size probe
 
-    SizeTrial(long targetNanos, int firstCommands, LoadTrend load) {
+    SizeProbe(long targetNanos, int firstCommands, LoadTrend load) {
         this.targetNanos = targetNanos;
         this.firstCommands = firstCommands;
         this.load = load;
@@ -121,7 +121,7 @@ final class SizeTrial {
         return resting;
     }
 
-    /** The window that the trial needs; 0 if it needs none. */
+    /** The window that the size probe needs; 0 if it needs none. */
     int commands() {
         return commands;
     }
