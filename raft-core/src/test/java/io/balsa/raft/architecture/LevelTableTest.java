@@ -6,6 +6,7 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.level.LibraryFeature;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,15 +15,18 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class LevelTableTest {
 
     private final Page page = Page.read(SourceFile.reactorRoot().resolve("docs/operating/upgrades.md"));
-    private final List<String> rows = page.prose().stream()
+    private final String table = page.prose().stream()
             .dropWhile(line -> !line.startsWith("| Library level |"))
             .skip(2)
             .takeWhile(line -> line.startsWith("|"))
-            .toList();
+            .collect(Collectors.joining("\n"));
+
+    /** The rows of each level. A row whose first cell is empty continues the level above it. */
+    private final List<String> levels = List.of(table.split("\n(?=\\| \\d)", -1));
 
     @Test
     void theTableEndsAtTheLatestLevel() {
-        assertThat(rows).hasSize(Levels.LATEST_LIBRARY);
+        assertThat(levels).hasSize(Levels.LATEST_LIBRARY);
         assertThat(Arrays.stream(LibraryFeature.values())
                         .mapToInt(LibraryFeature::level)
                         .max())
@@ -31,8 +35,8 @@ final class LevelTableTest {
 
     @ParameterizedTest
     @EnumSource
-    void eachFeatureIsInTheRowOfItsLevel(LibraryFeature feature) {
-        assertThat(rows.get(feature.level() - 1))
+    void eachFeatureIsInTheRowsOfItsLevel(LibraryFeature feature) {
+        assertThat(levels.get(feature.level() - 1))
                 .startsWith("| " + feature.level() + " |")
                 .contains(wordsFor(feature));
     }
@@ -45,16 +49,16 @@ final class LevelTableTest {
             case POLICY_PAUSE -> "can be paused";
             case RECLAIMED_RESULTS -> "reclaimed";
             case BOUND_SESSIONS -> "bound to the history";
-            case NEW_CLUSTER_MARK -> "a new cluster's SQLite database";
+            case NEW_CLUSTER_MARK -> "In a new cluster, a SQLite database";
             case SQL_FOREIGN_KEY_CHECK -> "PRAGMA foreign_keys";
             case STABLE_VALUES -> "the same bytes on every JDK";
             case PINNED_VALUE_FORMAT -> "keep its value format";
-            case EXACT_KEYS -> "map keys exactly";
-            case SQL_PROGRAM_CHECKS -> "check compiled programs";
+            case EXACT_KEYS -> "JSON map keys";
+            case SQL_PROGRAM_CHECKS -> "checks the compiled form";
             case LEASE_REVOCATION -> "revoke a lease";
             case FAILED_COMMANDS -> "stop at a failed command";
             case TERM_STARTS -> "where the latest terms start";
-            case HASH_RESTARTS -> "result hashes";
+            case HASH_RESTARTS -> "comparison of results can start afresh";
             case SQL_EXACT_GUARDS -> "AUTOINCREMENT";
             case UNDONE_COMMANDS -> "changes no row";
             case TABLE_KEYS -> "unpaired surrogate";
