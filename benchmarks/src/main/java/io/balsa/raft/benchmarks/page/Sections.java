@@ -41,7 +41,7 @@ final class Sections {
 
             """;
     private static final String REMOTE = """
-            From here on, Balsa runs in plaintext, and with its default settings unless the subject is `balsa-growing`.
+            `remote` proposes through a `RaftClient` in a process of its own, and `in-process` proposes in the leader's process.
 
             """;
     private static final String GROUPS = """
@@ -163,8 +163,8 @@ final class Sections {
                 .toList();
         return compiling.isEmpty()
                 ? ""
-                : "Under some loads, the JIT compilers still took over 10% of the CPU time of " + Table.list(compiling)
-                        + ". A longer warm-up would raise those rates.\n\n";
+                : "The JVMs of " + Table.list(compiling)
+                        + " had not finished warming up under some loads, so expect higher rates from a warm JVM.\n\n";
     }
 
     private String largeCommands() {
