@@ -85,13 +85,12 @@ final class CapturableMap<V> {
     }
 
     /**
-     * Returns a view of the current contents, which later changes do not affect.
-     *
-     * @throws IllegalStateException if the previous view is still open
+     * Returns a view of the current contents, which later changes do not affect. If the previous view is still open, as when
+     * {@code verify} overlaps a snapshot, that view keeps the base map, and this call copies it.
      */
     View<V> capture() {
         if (!view.closed) {
-            throw new IllegalStateException("the last view of this map is still being read");
+            base = new TreeMap<>(base);
         }
         mergeOverlay(changes.size()); // the overlay is empty unless the previous capture was recent
         view = new View<>(base, false);

@@ -2,6 +2,7 @@ package io.balsa.raft.examples.kvstore.state;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateContents;
 import io.balsa.raft.examples.kvstore.state.KvResult.Status;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * The replicated key-value state machine.
@@ -86,10 +88,26 @@ public final class KvStateMachine implements KvState {
     /** Captures the state without copying it. {@link CapturableMap} keeps later changes out of the snapshot. */
     @Override
     public Optional<SnapshotWriter> snapshot() {
-        return Optional.of(new Writer(new KvSnapshot.Head(clientAddresses, table.now()), table.capture()));
+        return Optional.of(capture());
     }
 
-    private record Writer(KvSnapshot.Head head, CapturableMap.View<KvEntry> view) implements SnapshotWriter {
+    /** Servers with the same state write the same snapshot, so {@code balsa verify} compares its bytes. */
+    @Override
+    public Optional<StateContents> captureContents() {
+        return Optional.of(capture());
+    }
+
+    private Writer capture() {
+        return new Writer(new KvSnapshot.Head(clientAddresses, table.now()), table.capture());
+    }
+
+    private record Writer(KvSnapshot.Head head, CapturableMap.View<KvEntry> view)
+            implements SnapshotWriter, StateContents {
+
+        @Override
+        public void writeTo(Function<String, OutputStream> parts) throws IOException {
+            writeTo(parts.apply("store"));
+        }
 
         @Override
         public void writeTo(OutputStream out) throws IOException {

@@ -1,7 +1,6 @@
 package io.balsa.raft.examples.kvstore.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -41,13 +40,18 @@ class CapturableMapTest {
     }
 
     @Test
-    @DisplayName("allows only one open view at a time")
-    void allowsOneOpenView() {
+    @DisplayName("keeps an open view unchanged when a later view opens and closes")
+    void allowsOverlappingViews() {
         CapturableMap.View<Integer> first = map.capture();
 
-        assertThatThrownBy(map::capture).isInstanceOf(IllegalStateException.class);
-        first.close();
-        assertThat(map.capture().contents()).isEmpty();
+        map.change("a", Optional.of(1));
+        try (CapturableMap.View<Integer> second = map.capture()) {
+            assertThat(second.contents()).containsOnlyKeys("a");
+        }
+        map.change("b", Optional.of(2));
+
+        assertThat(first.contents()).isEmpty();
+        assertThat(map.capture().contents()).containsOnlyKeys("a", "b");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateContents;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.io.ByteArrayInputStream;
@@ -41,6 +42,25 @@ class KvSnapshotTest {
         assertThat(other.value("old")).isEmpty();
         assertThat(other.clientAddress(2)).contains("http://b:2");
         assertThat(other.clientAddress(1)).isEmpty();
+    }
+
+    @Test
+    @DisplayName("may overlap the contents that verify compares, and each keeps its own moment")
+    void overlapsContents() throws IOException {
+        apply(machine, new KvCommand.Put("k", Bytes.utf8("before")));
+        byte[] before = snapshotOf(machine);
+        ByteArrayOutputStream compared = new ByteArrayOutputStream();
+        KvStateMachine other = new KvStateMachine();
+
+        try (StateContents contents = machine.captureContents().orElseThrow()) {
+            apply(machine, new KvCommand.Put("k", Bytes.utf8("after")));
+            other.restore(new ByteArrayInputStream(snapshotOf(machine)));
+            apply(machine, new KvCommand.Put("later", Bytes.utf8("1")));
+            contents.writeTo(part -> compared);
+        }
+
+        assertThat(compared.toByteArray()).isEqualTo(before);
+        assertThat(other.value("k")).contains(Bytes.utf8("after"));
     }
 
     @Test
