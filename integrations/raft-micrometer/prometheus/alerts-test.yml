@@ -518,3 +518,32 @@ tests:
           - {labels: '{alertname="RaftClusterDown", job="ledger"}', value: 1}
           - {labels: '{alertname="RaftHostDown", job="shop"}', value: 1}
           - {labels: '{alertname="RaftClusterDown", job="shop"}', value: 1}
+
+  - name: a healthy witness, whose log grows and is compacted, raises nothing, and neither does a replica's restart
+    interval: 1m
+    input_series:
+      - {series: 'raft_witness_free_bytes{job="ledger", instance="a"}', values: 4e9-1e8x9 4e9-1e8x9 4e9-1e8x10}
+      - {series: 'raft_witness_held_entries{job="ledger", instance="a"}', values: 0x4 9000x3 0x21}
+      - {series: 'raft_problem{job="ledger", instance="a", kind="witness"}', values: 0x4 1x3 0x21}
+      - {series: 'raft_has_leader{job="ledger", instance="a"}', values: 1x30}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 30m
+        exp_samples: []
+
+  # Each minute, a and b lose 60 MB. That leaves a under 3 hours, and b more than a day.
+  - name: a witness is reported hours before its held log stops writes, despite a failed scrape, and when little space is left
+    interval: 1m
+    input_series:
+      - {series: 'raft_witness_free_bytes{job="ledger", instance="a"}', values: 10e9-6e7x3 stale 9.7e9-6e7x25}
+      - {series: 'raft_witness_held_entries{job="ledger", instance="a"}', values: 6e4+6e4x3 stale 36e4+6e4x25}
+      - {series: 'raft_witness_free_bytes{job="ledger", instance="b"}', values: 100e9-6e7x30}
+      - {series: 'raft_witness_held_entries{job="ledger", instance="b"}', values: 6e4+6e4x30}
+      - {series: 'raft_witness_free_bytes{job="ledger", instance="c"}', values: 9e8x30}
+      - {series: 'raft_witness_held_entries{job="ledger", instance="c"}', values: 0x30}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="RaftWitnessDiskLow", instance="a"}', value: 1}
+          - {labels: '{alertname="RaftWitnessDiskLow", instance="c"}', value: 1}

@@ -79,6 +79,19 @@ groups:
         annotations:
           summary: The disk is full, so the node refuses commands.
           runbook: docs/operating/recovery.md#full-disk
+      # A witness stops writes at 256 MiB. The trend counts only while the log is held back, because a healthy log also grows between
+      # compactions. Both gauges keep their last value for 2 minutes, so that a failed scrape does not restart the wait.
+      - alert: RaftWitnessDiskLow
+        expr: |
+          last_over_time(raft_witness_free_bytes[2m]) < 2^30
+          or (last_over_time(raft_witness_free_bytes[2m])
+            and predict_linear(raft_witness_free_bytes[10m], 4 * 3600) < 256 * 2^20
+            and last_over_time(raft_witness_held_entries[2m]) > 0)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The witness has less than 1 GiB free, or its log will stop writes within 4 hours; run balsa doctor.
+          runbook: docs/operating/witness.md#size-the-disk
       # A restart takes less time than these two rules wait. Each reads its own alert, so that it lasts until the target is up or removed.
       - alert: RaftServerDown
         expr: up == 0 and on (job, instance) (last_over_time(raft_uptime_seconds[1d]) or last_over_time(ALERTS{alertname="RaftServerDown"}[1d]))

@@ -91,7 +91,8 @@ final class NodeLifecycle {
     NodeLifecycle(NodeParts parts, Seams seams, SupportedLevels levels, Meter meter, LeadershipNotifier leadership) {
         this.levels = levels;
         this.parts = parts;
-        stateMeter = parts.stateMachine() instanceof Measured measured ? measured.stateMeter() : NO_STATE_METRICS;
+        StateMeter own = isWitness() ? new StateMeter() : NO_STATE_METRICS;
+        stateMeter = parts.stateMachine() instanceof Measured measured ? measured.stateMeter() : own;
         this.events = parts.events();
         this.phaseSinceNanos = seams.clock().nanoTime();
         this.eventProbe = new EventProbe(parts.events(), seams.clock());
@@ -166,6 +167,7 @@ final class NodeLifecycle {
                 logStart(stored, node);
                 running = node;
                 node.run(seams.scheduler(), this::onFailure, this::onEnd);
+                node.replica.publishWitnessMetrics(stateMeter);
                 stateMeter.open();
                 // Set only after run, because until then there may be no agent to answer requests.
                 state = State.RUNNING;

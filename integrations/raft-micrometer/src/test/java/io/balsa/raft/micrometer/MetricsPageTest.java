@@ -10,6 +10,8 @@ import io.balsa.raft.coordination.CoordinationStateMachine;
 import io.balsa.raft.fixtures.GeneratedTable;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.micrometer.Sample.Series;
+import io.balsa.raft.storage.ForwardingStorage;
+import io.balsa.raft.storage.MemoryStorage;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -70,6 +72,35 @@ class MetricsPageTest {
                 .toList();
 
         new GeneratedTable(PAGE, "## Coordination").assertRows(rows);
+    }
+
+    @Test
+    @DisplayName("lists every metric of a witness, whose free space is its storage's")
+    void listsWitnessMetrics() throws IOException {
+        RaftNode node = nodes.start(RaftNode.builder()
+                .cluster("test")
+                .id(2)
+                .member(1, "local:1")
+                .join()
+                .witness()
+                .transport(nodes.network.transport())
+                .storage(new ForwardingStorage(new MemoryStorage()) {
+                    @Override
+                    public long usableBytes() {
+                        return 777;
+                    }
+                }));
+
+        Sample sample = new Sample(node);
+
+        new GeneratedTable(PAGE, "## Witnesses")
+                .assertRows(rowsOf(Stream.of(sample)).stream()
+                        .filter(row -> row.contains("raft_witness_"))
+                        .toList());
+        assertThat(sample.series())
+                .filteredOn(series -> series.name().startsWith("raft_witness_"))
+                .map(series -> series.name() + " " + sample.valueOr(series, -1))
+                .containsExactlyInAnyOrder("raft_witness_free_bytes 777.0", "raft_witness_held_entries 0.0");
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.balsa.raft.coordination.Lease;
 import io.balsa.raft.fixtures.ChildProcess;
 import io.balsa.raft.fixtures.Launcher;
 import io.balsa.raft.fixtures.nodes.Nodes;
+import io.balsa.raft.storage.MemoryStorage;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -172,6 +173,7 @@ class RaftMeterBinderTest {
 
         startCluster();
         startCoordination();
+        startWitness();
 
         assertThat(named).contains("raft_peer_lag_entries", "raft_waiting_command_bytes");
         await().untilAsserted(() -> assertThat(names(registry.scrape())).containsAll(named)); // needs a leader
@@ -183,6 +185,7 @@ class RaftMeterBinderTest {
     void metricsPassLint() throws Exception {
         startCluster();
         startCoordination();
+        startWitness();
 
         String findings = promtool(3, registry.scrape(), "check", "metrics");
 
@@ -352,6 +355,22 @@ class RaftMeterBinderTest {
         await().untilAsserted(() -> assertThat(registry.scrape())
                 .containsPattern("raft_peer_lag_entries\\{.*} 0.0")
                 .contains("raft_peer_round_trip_seconds"));
+    }
+
+    /** The witness waits to be added. Like a real one, it is bound before it starts. */
+    private void startWitness() {
+        RaftNode witness = nodes.add(RaftNode.builder()
+                .cluster("test")
+                .id(20)
+                .member(21, "local:21")
+                .join()
+                .witness()
+                .storage(new MemoryStorage())
+                .transport(nodes.network.transport()));
+        RaftMeterBinder binder = new RaftMeterBinder(witness, Tags.of("node", "20"));
+        binder.bindTo(registry);
+        witness.start();
+        binder.refresh();
     }
 
     /** Node 3 returns different results from the others. */

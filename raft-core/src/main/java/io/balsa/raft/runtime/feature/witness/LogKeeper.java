@@ -8,6 +8,7 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.WitnessFloor;
+import io.balsa.raft.metrics.MetricVisitor;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.runtime.consensus.Cycle;
@@ -18,6 +19,7 @@ import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.storage.Storage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -62,6 +64,13 @@ public final class LogKeeper implements Duty, MessageFilter {
         config = parts.config();
         askAtNanos = nowNanos;
         measure(nowNanos);
+    }
+
+    /** Passes the witness's metrics to the visitor. Unlike the other methods, any thread may call it. */
+    public void visit(MetricVisitor visitor) {
+        visitor.gauge("raft_witness_free_bytes", "Free space of the witness's disk", Map.of(), (double) freeBytes);
+        visitor.gauge("raft_witness_held_entries", "Entries kept for a member that is overdue, or 0", Map.of(), (double)
+                heldEntries);
     }
 
     @Override
