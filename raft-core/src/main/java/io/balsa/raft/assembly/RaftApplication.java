@@ -166,7 +166,10 @@ public final class RaftApplication implements Services, AutoCloseable {
             return this;
         }
 
-        /** Configures the node. Its state machine, storage, transport and event logger come from services. */
+        /**
+         * Configures the node. Its state machine, storage, transport and event logger come from services. For a {@linkplain
+         * RaftNode.Builder#witness witness}, provide no state machine.
+         */
         public Builder node(Consumer<RaftNode.Builder> setting) {
             settings.add(Objects.requireNonNull(setting, "setting"));
             return this;
@@ -194,10 +197,11 @@ public final class RaftApplication implements Services, AutoCloseable {
         }
 
         private RaftNode makeNode(Services services) {
-            RaftNode.Builder node = RaftNode.builder()
-                    .stateMachine(services.get(StateMachine.class))
-                    .storage(services.get(Storage.class))
-                    .transport(services.get(Transport.class));
+            RaftNode.Builder node = RaftNode.builder();
+            if (services.has(StateMachine.class)) { // a witness has none
+                node.stateMachine(services.get(StateMachine.class));
+            }
+            node.storage(services.get(Storage.class)).transport(services.get(Transport.class));
             if (services.has(EventLogger.class)) {
                 node.events(services.get(EventLogger.class));
             }

@@ -138,6 +138,21 @@ class RaftApplicationTest {
     }
 
     @Test
+    @DisplayName("needs a state machine unless its node is a witness")
+    void runsAWitness() {
+        RaftApplication.Builder builder = RaftApplication.builder()
+                .install(IN_MEMORY)
+                .node(node -> node.cluster("shop").id(2).member(1, "local:1").join());
+        assertThatThrownBy(builder::build).isInstanceOf(AssemblyException.class).hasMessageContaining("stateMachine");
+
+        try (RaftApplication app = builder.node(RaftNode.Builder::witness).build()) {
+            app.start();
+
+            assertThat(app.node().identity().witness()).isTrue();
+        }
+    }
+
+    @Test
     @DisplayName("names a missing provider, and the services that need it")
     void saysWhatIsMissing() {
         RaftApplication.Builder builder = RaftApplication.builder()

@@ -48,6 +48,9 @@ final class Contradictions {
         if (node.rebuildState()) {
             check.found.add("balsa.node.rebuild-state: call rebuildState in the GroupSetup");
         }
+        if (beans.getBean(WitnessProperties.class).witness()) {
+            check.found.add(WitnessProperties.NAME + ": a host treats all voters alike, so run a full replica");
+        }
         if (node.selfManaged().isSet()) {
             check.found.add("balsa.node.self-managed: " + NO_POLICY);
         }

@@ -26,6 +26,7 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties({
     RaftProperties.class,
     PriorityProperties.class,
+    WitnessProperties.class,
     LockProperties.class,
     InMemoryProperties.class
 })
@@ -48,6 +49,7 @@ final class PropertiesConfiguration {
         private final Environment environment;
         private final List<ConfigurationPropertyName> skipped = new ArrayList<>(List.of(
                 ConfigurationPropertyName.of(PriorityProperties.NAME),
+                ConfigurationPropertyName.of(WitnessProperties.NAME),
                 ConfigurationPropertyName.of(LockProperties.PREFIX),
                 ConfigurationPropertyName.of(InMemoryProperties.PREFIX)));
 

@@ -50,6 +50,10 @@ public final class RaftNodeAutoConfiguration {
         this.properties = properties;
         inMemory = InMemoryProperties.isOn(environment);
         node = inMemory ? properties.node().alone() : properties.node().completedBy(variables);
+        if (WitnessProperties.isOn(environment) && node.coordination()) {
+            throw new IllegalArgumentException("balsa.node.witness cannot be combined with balsa.node.coordination: a"
+                    + " witness has no state for a Coordinator; use balsa.client.coordination, or run `balsa witness`");
+        }
         settings = new BuilderSettings(variables);
         policy = beans.getBeanProvider(MembershipPolicy.class);
         runsHost = HostConfiguration.isActive(beans);
@@ -63,8 +67,24 @@ public final class RaftNodeAutoConfiguration {
         return new NodeOwnedBeans(beans);
     }
 
-    @Bean
+    /** Ignores a state machine bean, so that an application's own jar can be the witness. Spring then closes that bean. */
+    @Bean("raftNode")
+    @Conditional(WitnessProperties.OnWitness.class)
     @ConditionalOnMissingBean(HostConfiguration.class)
+    RaftNode raftWitness(
+            RaftConfig config,
+            Transport transport,
+            Storage storage,
+            PriorityProperties initial,
+            ObjectProvider<RaftNodeCustomizer> customizers) {
+        return build(
+                RaftNode.builder().witness().config(config).transport(transport).storage(storage),
+                initial,
+                customizers);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(value = HostConfiguration.class, name = "raftNode")
     RaftNode raftNode(
             StateMachine stateMachine,
             RaftConfig config,
@@ -73,12 +93,16 @@ public final class RaftNodeAutoConfiguration {
             PriorityProperties initial,
             ObjectProvider<RaftNodeCustomizer> customizers) {
         RaftNode.Builder builder = RaftNode.builder()
-                .cluster(required("cluster", properties.cluster()))
-                .id(required("node.id", node.id()))
                 .stateMachine(stateMachine)
                 .config(config)
                 .transport(transport)
                 .storage(storage);
+        return build(builder, initial, customizers);
+    }
+
+    private RaftNode build(
+            RaftNode.Builder builder, PriorityProperties initial, ObjectProvider<RaftNodeCustomizer> customizers) {
+        builder.cluster(required("cluster", properties.cluster())).id(required("node.id", node.id()));
         node.members().forEach(builder::member);
         node.learners().forEach(builder::learner);
         node.addressOverrides().forEach(builder::addressOverride);
