@@ -11,6 +11,7 @@ import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cli.common.Survey;
 import io.balsa.raft.cli.host.Replica;
 import io.balsa.raft.cli.scan.AllGroupsOption;
+import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.json.AdminJson;
@@ -92,7 +93,7 @@ public final class AdminCommands {
                         "  %s  %s  %s",
                         member.path("id").asString(),
                         member.path("address").asString(),
-                        member.path("voter").asBoolean(false) ? "voter" : "learner"));
+                        (member.path("voter").asBoolean(false) ? "voter" : "learner") + Reports.suffix(member)));
             }
             lines.addAll(notesOn(answer));
             print(answer, lines);
@@ -410,8 +411,37 @@ public final class AdminCommands {
             return local ? ReadPolicy.LOCAL : ReadPolicy.LINEARIZABLE;
         }
 
-        /** Exports from a server. With {@code --local}, the survey shows what the file lacks. */
+        /** Exports from a server or, if that is a witness, from the best other member. */
         final int export(URI server, Path file, Supplier<Survey> servers) {
+            try {
+                return download(server, file, servers);
+            } catch (HttpCallException e) {
+                if (!e.refusal().equals(Optional.of(ChangeRefusal.NO_SNAPSHOTS))
+                        || !Replica.isWitness(options.client().status(server))) {
+                    throw e;
+                }
+                Survey members = options.briefSurveyOfMembers(AdminClient::health);
+                return download(bestSource(members), file, () -> members);
+            }
+        }
+
+        final URI bestSource(Survey survey) {
+            Comparator<JsonNode> better = Comparator.comparing(JsonNode::isObject)
+                    .thenComparing(health -> !Replica.isWitness(health))
+                    .thenComparing(Backup::isSound)
+                    .thenComparing(health -> !Reports.isOutsider(health, survey))
+                    .thenComparingLong(
+                            health -> local ? health.path("appliedIndex").asLong(0) : 0)
+                    .thenComparing(health -> health.path("ready").asBoolean(false));
+            return Collections.max(
+                            survey.responses(),
+                            Comparator.comparing(
+                                    response -> response.report().orElse(MissingNode.getInstance()), better))
+                    .server();
+        }
+
+        /** With {@code --local}, the survey shows what the file lacks. */
+        private int download(URI server, Path file, Supplier<Survey> servers) {
             Optional<Survey> survey = local ? Optional.of(servers.get()) : Optional.empty();
             JsonNode before = local ? options.client().status(server) : MissingNode.getInstance();
             SnapshotInfo info = client().backup(server, file, policy(), progress.start(spec)::read);
@@ -502,16 +532,7 @@ public final class AdminCommands {
             if (hasContradiction(survey)) {
                 warn("warning: a server is contradicted, and this backup holds only one side; run 'doctor'");
             }
-            Comparator<JsonNode> better = Comparator.comparing(JsonNode::isObject)
-                    .thenComparing(Backup::isSound)
-                    .thenComparing(health -> !Reports.isOutsider(health, survey))
-                    .thenComparingLong(
-                            health -> local ? health.path("appliedIndex").asLong(0) : 0)
-                    .thenComparing(health -> health.path("ready").asBoolean(false));
-            Survey.Response source = Collections.max(
-                    survey.responses(),
-                    Comparator.comparing(response -> response.report().orElse(MissingNode.getInstance()), better));
-            return export(source.server(), file, () -> survey);
+            return export(bestSource(survey), file, () -> survey);
         }
 
         private static boolean isSound(JsonNode health) {

@@ -47,7 +47,13 @@ public final class MembersCommand extends Subcommand {
                 + (Reports.leads(members) ? ", the leader" : ", not the leader, so replication progress is unknown"));
         lines.add(
                 String.format(Locale.ROOT, FORMAT, "id", "address", "role", "state", "priority", "lag", "last heard"));
-        members.path("members").forEach(member -> lines.add(line(member)));
+        for (JsonNode member : members.path("members")) {
+            JsonNode own = survey.reports().stream() // only a learner itself knows whether it is a witness
+                    .filter(report -> report.path("id").equals(member.path("id")))
+                    .findFirst()
+                    .orElse(member);
+            lines.add(line(member) + Reports.suffix(own));
+        }
         GroupZeroWarning.print(options, new Output(spec, json, new ProgressOption()), members, lines);
         Reports.caveat(members).ifPresent(this::warn);
         return ExitCode.OK;

@@ -1,6 +1,7 @@
 package io.balsa.raft.cli.admin;
 
 import io.balsa.raft.cli.common.Survey;
+import io.balsa.raft.cli.host.Replica;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
@@ -50,6 +51,11 @@ final class Reports {
         return Optional.of("node " + report.path("id")
                 + (isMember(report) ? " knows no leader and may have been removed" : " is not a member")
                 + ", so its state may be outdated");
+    }
+
+    /** What follows the columns in the line of a server or a member. */
+    static String suffix(JsonNode reportOrMember) {
+        return Replica.isWitness(reportOrMember) ? "  witness" : "";
     }
 
     static boolean leads(JsonNode report) {

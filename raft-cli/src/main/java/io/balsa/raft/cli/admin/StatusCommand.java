@@ -130,7 +130,7 @@ public final class StatusCommand extends Subcommand {
                 stats.path("appliedIndex").asString(),
                 stats.path("lastIndex").asString(),
                 stats.path("snapshotIndex").asString(),
-                LevelText.cell(stats));
+                LevelText.cell(stats) + Reports.suffix(stats));
         if (stats.path("role").asString().equals("leader")) {
             out().println("", Ansi.Style.fg_green, line, "");
         } else {

@@ -100,8 +100,9 @@ record ApplyFindings(Census census, boolean hosted) {
             return " can go: no member's log holds that index any more";
         }
         List<Long> lacking = group.replicas().values().stream()
-                .filter(replica ->
-                        !group.isOutsider(replica) && !replica.skippedIndexes().contains(index))
+                .filter(replica -> !group.isOutsider(replica)
+                        && !replica.isWitness()
+                        && !replica.skippedIndexes().contains(index))
                 .map(Replica::host)
                 .toList();
         return " must stay until nodes " + holders + " have compacted their logs past it"

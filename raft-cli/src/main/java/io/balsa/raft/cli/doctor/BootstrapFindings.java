@@ -64,11 +64,13 @@ record BootstrapFindings(GroupFindings groups, int silent, boolean selfManaged) 
         List<Replica> survivors = group.holders().stream()
                 .filter(replica -> !replica.hasOtherHistoryThan(current))
                 .toList();
-        if (!current.groupHasCommitted() || !voters.stream().allMatch(id -> isEmpty(group, id))) {
+        List<Replica> full =
+                survivors.stream().filter(replica -> !replica.isWitness()).toList();
+        if (full.isEmpty() || !current.groupHasCommitted() || !voters.stream().allMatch(id -> isEmpty(group, id))) {
             return Optional.empty();
         }
         Replica best = Collections.max(
-                survivors, Comparator.comparingLong(Replica::lastIndex).thenComparingLong(Replica::term));
+                full, Comparator.comparingLong(Replica::lastIndex).thenComparingLong(Replica::term));
         List<Long> ids = survivors.stream().map(Replica::host).toList();
         List<Long> others = ids.stream().filter(id -> id != best.host()).toList();
         List<Long> absent = absent(current.memberIds());
@@ -81,7 +83,11 @@ record BootstrapFindings(GroupFindings groups, int silent, boolean selfManaged) 
                 + (groups.hosted() ? "If the group was ended, destroy those replicas. " : "")
                 + "The best survivor is node " + best.host() + ", with " + best.lastIndex() + " entries. If no lost"
                 + " disk can be brought back, recover from it as in 'Quorum loss' in docs/operating/recovery.md, which loses"
-                + " the writes that it lacks: " + force(best, ids, others) + rejoin(group, best, others));
+                + " the writes that it lacks: "
+                + force(
+                        best,
+                        ids,
+                        others.stream().filter(id -> !group.isWitness(id)).toList()) + rejoin(group, best, others));
     }
 
     /** A host that has lost its disk has no replica at all. */

@@ -72,7 +72,9 @@ public final class Doctor {
         /** A leader has contradicted a server's committed entries, so an operator must choose a side. */
         CONTRADICTED(34),
         /** Servers have been inside one command for a minute, and none has applied it. */
-        APPLY_STUCK(18);
+        APPLY_STUCK(18),
+        /** Every server works, but a witness must keep a growing log, or only one voter beside it has the state. */
+        WITNESS(35);
 
         private final int exitCode;
 
@@ -113,6 +115,7 @@ public final class Doctor {
     private final GroupNotes groupNotes;
     private final Optional<PolicyFindings> policy;
     private final BootstrapFindings bootstrap;
+    private final WitnessFindings witness;
 
     /** Takes the reports of the servers that replied. {@code silent} is the number of servers that did not reply. */
     Doctor(Collection<ServerReport> reports, int silent, Census census, Optional<PolicyFindings> policy) {
@@ -130,6 +133,7 @@ public final class Doctor {
         this.apply = new ApplyFindings(census, !hosts.isEmpty());
         this.groupNotes = new GroupNotes(census.groups(), !hosts.isEmpty());
         this.bootstrap = new BootstrapFindings(groups, silent, policy.isPresent());
+        this.witness = new WitnessFindings(groups);
     }
 
     Diagnosis diagnose() {
@@ -141,6 +145,12 @@ public final class Doctor {
         if (reports.isEmpty()) {
             return new Diagnosis(Finding.NOBODY_ANSWERS, "no server answers: start them, or check the addresses");
         }
+        return firstFinding(neverApplied)
+                .map(witness::withRecovery)
+                .orElseGet(() -> new Diagnosis(Finding.HEALTHY, healthy()));
+    }
+
+    private Optional<Diagnosis> firstFinding(Set<String> neverApplied) {
         return wrongCluster()
                 .or(groups::contradiction)
                 .or(() -> ownProblem("CONTRADICTED", Finding.CONTRADICTED, GroupFindings.RUNBOOK))
@@ -157,6 +167,7 @@ public final class Doctor {
                 .or(groups::lostQuorum)
                 .or(() -> policy.flatMap(findings -> findings.awaitedServers(unasked())))
                 .or(hosts.isEmpty() ? this::tooFewVoters : () -> groups.withoutQuorum(unasked()))
+                .or(witness::blocked)
                 .or(() ->
                         ownProblem("DISK_FULL", Finding.DISK_FULL, "free disk space; the server resumes automatically"))
                 .or(() -> ownProblem(
@@ -184,8 +195,7 @@ public final class Doctor {
                 .or(this::anyProblem)
                 .or(() -> policy.flatMap(PolicyFindings::belowTarget))
                 .or(this::unaskedVoters)
-                .or(this::whileServing)
-                .orElseGet(() -> new Diagnosis(Finding.HEALTHY, healthy()));
+                .or(this::whileServing);
     }
 
     List<String> notes() {
@@ -395,6 +405,7 @@ public final class Doctor {
                                 + " 'verify', restore the cluster from one if they differ, or else run"
                                 + " 'accept-divergence'"
                                 + (hosts.isEmpty() ? "" : " with --group"))
+                .or(() -> ownProblem("WITNESS", Finding.WITNESS, WitnessFindings.RUNBOOK))
                 .or(this::overload)
                 .or(() -> ownProblem(
                         "VERSIONS_DIFFER", Finding.VERSIONS_DIFFER, "once all members run one build, run 'verify'"))

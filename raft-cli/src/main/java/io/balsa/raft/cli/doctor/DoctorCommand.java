@@ -62,7 +62,8 @@ import tools.jackson.databind.JsonNode;
             "31:the replicas' results have differed, and no majority agrees",
             "32:the servers differ in their SQLite or results versions; 0 with --wait",
             "33:servers run with the setting that skips a command; 0 with --wait",
-            "34:a leader has contradicted a server's committed entries"
+            "34:a leader has contradicted a server's committed entries",
+            "35:a witness must keep a growing log, or only one voter has the state; 0 with --wait"
         })
 public final class DoctorCommand extends Subcommand {
 
@@ -71,8 +72,11 @@ public final class DoctorCommand extends Subcommand {
             Set.of(Doctor.Finding.NOBODY_ANSWERS, Doctor.Finding.WRONG_CLUSTER, Doctor.Finding.FOREIGN_HISTORY);
 
     /** These must not hold up a rolling restart, which may be their remedy. */
-    private static final Set<Doctor.Finding> NOT_AWAITED =
-            Set.of(Doctor.Finding.OVERLOADED, Doctor.Finding.VERSIONS_DIFFER, Doctor.Finding.COMMAND_SKIPPED);
+    private static final Set<Doctor.Finding> NOT_AWAITED = Set.of(
+            Doctor.Finding.OVERLOADED,
+            Doctor.Finding.VERSIONS_DIFFER,
+            Doctor.Finding.COMMAND_SKIPPED,
+            Doctor.Finding.WITNESS);
 
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long LONGEST_PAUSE_MILLIS = 1000;

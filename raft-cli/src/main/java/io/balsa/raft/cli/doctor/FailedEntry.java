@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -16,9 +17,9 @@ import tools.jackson.databind.JsonNode;
  * <p>A member that applied the command may have acknowledged it, and skipping it would then lose a write. So every member, learners
  * included, must show that it has not applied the command, in this process or an earlier one, and that it is not about to.
  *
- * @param witness the replica that reports this failure
+ * @param reporter the replica that reports this failure
  */
-record FailedEntry(GroupView group, Replica witness) {
+record FailedEntry(GroupView group, Replica reporter) {
 
     private static final long STUCK_SECONDS = 60;
 
@@ -38,7 +39,7 @@ record FailedEntry(GroupView group, Replica witness) {
 
     /** Whether a state machine threw here. Otherwise the command is still running. */
     boolean hasThrown() {
-        return threw(witness);
+        return threw(reporter);
     }
 
     String describe() {
@@ -46,7 +47,7 @@ record FailedEntry(GroupView group, Replica witness) {
         List<Long> stuck = ids(this::stuckHere);
         if (hasThrown()) {
             return "the state machine threw at " + index + " on nodes " + ids(this::threwHere) + ": "
-                    + failureOf(witness).path("cause").asString("")
+                    + failureOf(reporter).path("cause").asString("")
                     + (stuck.isEmpty() ? "" : "; nodes " + stuck + " have been inside it for over a minute");
         }
         List<Long> unlocated = ids(this::stallsUnlocated);
@@ -85,7 +86,7 @@ record FailedEntry(GroupView group, Replica witness) {
     /** The skip setting's entry. A range has none, but then the members that have skipped the command supply it. */
     Optional<String> setting() {
         return first() == last()
-                ? Optional.of(name() + ":" + failureOf(witness).path("term").asLong())
+                ? Optional.of(name() + ":" + failureOf(reporter).path("term").asLong())
                 : Optional.empty();
     }
 
@@ -100,6 +101,7 @@ record FailedEntry(GroupView group, Replica witness) {
 
     private Optional<String> unseenMembers() {
         List<Long> unseen = group.current().memberIds().stream()
+                .filter(id -> !group.isWitness(id))
                 .filter(id ->
                         group.on(id).filter(replica -> replica.lastIndex() >= 0).isEmpty())
                 .toList();
@@ -111,12 +113,12 @@ record FailedEntry(GroupView group, Replica witness) {
 
     private Optional<String> inProgress(Set<Long> stoppedBefore) {
         List<Long> voters = group.current().voters();
-        List<Long> electors =
-                ids(replica -> voters.contains(replica.host()) && !replica.isStopped() && !replica.cannotVote());
-        boolean moves =
-                (2 * electors.size() > voters.size() && !ids(this::canGoOn).isEmpty())
-                        || !ids(this::approaches).isEmpty()
-                        || !stoppedBefore.containsAll(ids(this::threwHere));
+        long electors = ofThisHistory()
+                .filter(replica -> voters.contains(replica.host()) && !replica.isStopped() && !replica.cannotVote())
+                .count();
+        boolean moves = (2 * electors > voters.size() && !ids(this::canGoOn).isEmpty())
+                || !ids(this::approaches).isEmpty()
+                || !stoppedBefore.containsAll(ids(this::threwHere));
         return moves
                 ? Optional.of("Other members may still apply it: run doctor again in "
                         + (isRunning() ? "a minute" : "a few seconds"))
@@ -238,20 +240,25 @@ record FailedEntry(GroupView group, Replica witness) {
                 && failureOf(replica).path("lastIndex").asLong() >= first();
     }
 
-    /** A setting that the witness shares does not explain a failure in a range. */
+    /** A setting that the reporter shares does not explain a failure in a range. */
     private boolean skips(Replica replica) {
         return !stoppedHere(replica)
                 && replica.skippedIndexes().stream()
                         .filter(index -> first() <= index && index <= last())
                         .anyMatch(index ->
-                                first() == last() || !witness.skippedIndexes().contains(index));
+                                first() == last() || !reporter.skippedIndexes().contains(index));
     }
 
+    /** Leaves out a witness, which passes every command without applying it. */
     private List<Long> ids(Predicate<Replica> wanted) {
-        return group.replicas().values().stream()
-                .filter(replica -> !replica.hasOtherHistoryThan(witness) && wanted.test(replica))
+        return ofThisHistory()
+                .filter(replica -> !replica.isWitness() && wanted.test(replica))
                 .map(Replica::host)
                 .toList();
+    }
+
+    private Stream<Replica> ofThisHistory() {
+        return group.replicas().values().stream().filter(replica -> !replica.hasOtherHistoryThan(reporter));
     }
 
     private String name() {
@@ -259,15 +266,15 @@ record FailedEntry(GroupView group, Replica witness) {
     }
 
     private String history() {
-        return failureOf(witness).path("history").asString("");
+        return failureOf(reporter).path("history").asString("");
     }
 
     private long first() {
-        return failureOf(witness).path("firstIndex").asLong();
+        return failureOf(reporter).path("firstIndex").asLong();
     }
 
     private long last() {
-        return failureOf(witness).path("lastIndex").asLong();
+        return failureOf(reporter).path("lastIndex").asLong();
     }
 
     private static boolean threw(Replica replica) {

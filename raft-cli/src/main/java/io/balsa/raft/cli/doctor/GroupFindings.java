@@ -37,7 +37,16 @@ record GroupFindings(Census census, Set<Long> answering, boolean hosted) {
 
     private String describeChoice(List<Replica> contradicted) {
         List<Long> ids = contradicted.stream().map(Replica::host).toList();
-        Replica best = Collections.max(contradicted, Comparator.comparingLong(Replica::commitIndex));
+        Replica best = Collections.max(
+                contradicted,
+                Comparator.comparing((Replica replica) -> !replica.isWitness())
+                        .thenComparingLong(Replica::commitIndex));
+        if (best.isWitness()) {
+            return "a leader has contradicted the committed entries of node " + best.host()
+                    + ", a witness, because disks"
+                    + " were rolled back or lost. A witness has no state, so its side can be kept only with a full replica"
+                    + " of that side. Stop the clients, and copy the witness's directory; " + RUNBOOK;
+        }
         String group = hosted ? " --group " + best.group() : "";
         String discard = hosted
                 ? "run 'group destroy " + best.group() + " --host ID --yes'"

@@ -9,6 +9,7 @@ import io.balsa.raft.remote.admin.json.StrictJson;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,7 +119,7 @@ public final class GroupBootstrap {
         }
         Replica voter = reports.group().replicas().values().stream()
                 .filter(replica -> replica.hasVoter(replica.host()))
-                .findFirst()
+                .min(Comparator.comparing(Replica::isWitness)) // a witness would refuse
                 .orElseThrow(() -> new CommandFailure("none of the nodes "
                         + reports.group().replicas().keySet() + " is an initial voter; add one to --cluster"));
         JsonNode reply = send(reports.addresses().apply(voter.host()), reports.group());

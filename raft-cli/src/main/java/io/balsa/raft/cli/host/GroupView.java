@@ -38,6 +38,12 @@ public record GroupView(Replica current, SortedMap<Long, Replica> replicas) {
         return Optional.ofNullable(replicas.get(host));
     }
 
+    /** A member's own report comes first, because the membership may lack its store, or list a former one. */
+    public boolean isWitness(long id) {
+        return on(id).map(Replica::isWitness)
+                .orElseGet(() -> current.witnesses().contains(id));
+    }
+
     /** The replicas that have entries. */
     public List<Replica> holders() {
         return replicas.values().stream()

@@ -94,6 +94,21 @@ public record Replica(JsonNode json) {
         return json.path("state").asString().equals("leader");
     }
 
+    /** Whether this replica is a witness. Its applied index then says nothing about any state. */
+    public boolean isWitness() {
+        return isWitness(json);
+    }
+
+    /** Whether a server's report, or a member in it, is a witness's. */
+    public static boolean isWitness(JsonNode reportOrMember) {
+        return reportOrMember.path("witness").asBoolean(false);
+    }
+
+    /** The members whose recorded store is a witness's. */
+    List<Long> witnesses() {
+        return ids(Replica::isWitness);
+    }
+
     public Optional<Long> leaderId() {
         return Optional.of(json.path("leaderId")).filter(JsonNode::isNumber).map(JsonNode::asLong);
     }

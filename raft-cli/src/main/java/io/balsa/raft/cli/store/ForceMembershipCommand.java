@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
 @Command(
         name = "force-membership",
         description = "LAST RESORT after permanent quorum loss: makes one stopped server the only member."
-                + " Acknowledged writes may be lost. Run it only on the server with the most up-to-date log;"
+                + " Acknowledged writes may be lost. Run it only on the full replica with the most up-to-date log;"
                 + " all others must rejoin with empty directories and new ids. See docs/operating/recovery.md.")
 public final class ForceMembershipCommand extends Subcommand {
 

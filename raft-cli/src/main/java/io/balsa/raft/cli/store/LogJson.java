@@ -26,6 +26,9 @@ final class LogJson {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("cluster", report.identity().cluster());
         json.put("node", report.identity().node().value());
+        if (report.identity().witness()) {
+            json.put("witness", true);
+        }
         json.put("storeId", Long.toHexString(report.identity().storeId()));
         json.put("inUse", report.inUse());
         json.put("term", report.hardState().map(state -> state.currentTerm()).orElse(null));

@@ -71,6 +71,9 @@ final class LogSnapshotCommand extends Subcommand {
 
     /** The snapshot at this index, or else the newest. */
     static LogPosition choose(StoreInspection store, @Nullable Long index) throws CommandFailure {
+        if (store.identity().witness()) {
+            throw new CommandFailure("the store belongs to a witness, which has no state; use a full replica's store");
+        }
         return store.snapshots().stream()
                 .filter(last -> index == null || last.index() == index)
                 .findFirst()

@@ -26,7 +26,8 @@ final class LogText {
         NodeIdentity identity = report.identity();
         List<String> lines = new ArrayList<>();
         lines.add("cluster:    " + identity.cluster());
-        lines.add("node:       " + identity.node().value());
+        lines.add("node:       " + identity.node().value()
+                + (identity.witness() ? ", a witness, which has no state" : ""));
         lines.add("store:      " + Long.toHexString(identity.storeId()));
         lines.add("in use:     " + (report.inUse() ? "yes" : "no"));
         lines.add("term:       "

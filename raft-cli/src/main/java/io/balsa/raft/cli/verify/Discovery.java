@@ -73,8 +73,10 @@ final class Discovery {
         if (members.isEmpty()) { // no replica could be opened
             members.addAll(servers.keySet());
         }
+        List<Long> witnesses = members.stream().filter(view::isWitness).toList();
+        members.removeAll(witnesses);
         servers.keySet().retainAll(members);
-        return new Group(view.group(), Math.max(view.current().commitIndex(), 0), members, servers);
+        return new Group(view.group(), Math.max(view.current().commitIndex(), 0), members, servers, witnesses);
     }
 
     /** Why some servers gave no report. */

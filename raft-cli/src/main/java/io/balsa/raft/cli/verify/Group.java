@@ -1,6 +1,7 @@
 package io.balsa.raft.cli.verify;
 
 import java.net.URI;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
@@ -9,5 +10,6 @@ import java.util.SortedSet;
  *
  * @param commitIndex the highest that a replica reported
  * @param servers the client addresses of the members that reported
+ * @param witnesses these have no state, so the other components leave them out
  */
-record Group(int id, long commitIndex, SortedSet<Long> members, SortedMap<Long, URI> servers) {}
+record Group(int id, long commitIndex, SortedSet<Long> members, SortedMap<Long, URI> servers, List<Long> witnesses) {}

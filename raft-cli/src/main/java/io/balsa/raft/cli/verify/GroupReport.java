@@ -18,6 +18,7 @@ record GroupReport(int group, long index, Verdict result, List<Replica> replicas
 
     private static final String DIFFERS = "differs";
     private static final String DISPUTED = "disputed";
+    private static final String WITNESS = "witness";
     private static final String ABSENT = "";
     private static final int NAMED_PARTS = 10;
 
@@ -49,6 +50,8 @@ record GroupReport(int group, long index, Verdict result, List<Replica> replicas
         group.members().stream()
                 .filter(id -> !group.servers().containsKey(id))
                 .forEach(id -> replicas.add(new Replica(id, null, "unreachable", silent, List.of(), Map.of())));
+        String skipped = "skipped, because a witness has no state";
+        group.witnesses().forEach(id -> replicas.add(new Replica(id, null, WITNESS, skipped, List.of(), Map.of())));
         replicas.sort(Comparator.comparingLong(Replica::id));
         return new GroupReport(
                 group.id(), index, Verdict.worst(replicas.stream().map(GroupReport::verdict)), replicas);
@@ -98,7 +101,7 @@ record GroupReport(int group, long index, Verdict result, List<Replica> replicas
 
     private static Verdict verdict(Replica replica) {
         return switch (replica.state()) {
-            case AGREES -> Verdict.EQUAL;
+            case AGREES, WITNESS -> Verdict.EQUAL;
             case DIFFERS, DISPUTED, "quarantined" -> Verdict.DIFFERENT;
             default -> Verdict.INCOMPLETE;
         };

@@ -38,6 +38,16 @@ class ApplyFindingsTest {
     }
 
     @Test
+    void takesNoWitnessForAMemberThatHasAppliedIt() {
+        ObjectNode witness =
+                running(3).put("witness", true).put("appliedIndex", 12).put("replayHorizon", 12);
+
+        assertThat(adviceWith(witness))
+                .contains("No member has applied", SKIP + "h:10:2 ")
+                .doesNotContain("[3]");
+    }
+
+    @Test
     void needsTheReportOfALearner() {
         assertThat(confirmed(stopped(1), stopped(2)))
                 .contains("[3] do not report")

@@ -247,6 +247,9 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
 
     /** Exports every write that was acknowledged before the request, unless it asks for {@code consistency=local}. */
     private Response export() throws IOException {
+        if (node.identity().witness()) {
+            return download(0, node.snapshots()::export); // the node's refusal, which no consistency would change
+        }
         return switch (request.parameter(AdminRoute.CONSISTENCY).orElse("linearizable")) {
             case "local" -> {
                 RaftStatus status = node.status();

@@ -66,6 +66,7 @@ public final class AdminJson {
             one.put("address", member.address());
             one.put("role", lower(member.role()));
             one.put("voter", membership.isVoter(member.id()));
+            membership.member(member.id()).filter(Member::witness).ifPresent(witness -> one.put("witness", true));
             one.put("standing", lower(member.standing()));
             one.put("priority", member.priority());
             one.put(
@@ -98,6 +99,9 @@ public final class AdminJson {
         json.put("id", member.id().value());
         json.put("address", member.address());
         json.put("voter", isVoter.test(member.id()));
+        if (member.witness()) {
+            json.put("witness", true);
+        }
         return json;
     }
 

@@ -44,6 +44,9 @@ public record ClusterIdentity(String name, String historyId, Map<Long, String> p
         report.put("id", node.identity().node().value());
         report.put("cluster", node.identity().cluster());
         report.put("historyId", node.historyId().orElse(null));
+        if (node.identity().witness()) {
+            report.put("witness", true);
+        }
     }
 
     /** Adds the {@link #HEADER} to a redirect. */
