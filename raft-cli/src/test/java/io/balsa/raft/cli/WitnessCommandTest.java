@@ -88,10 +88,7 @@ class WitnessCommandTest {
                     .succeeded();
 
             assertThat(witness.log()).contains("electionTimeout=PT0.6S", "maxCommandBytes=2097152", "everyEntries=777");
-            assertThat(get(url + "/health/ready", "").statusCode()).isEqualTo(200);
-            assertThat(get(url + "/metrics", "wrong").statusCode()).isEqualTo(401);
-            assertThat(get(url + "/metrics", TOKEN).body()).contains("raft_term");
-            assertThat(get(url + "/admin/members", TOKEN).body()).contains(peer(ports, 3));
+            assertServesOperators(url);
             for (String target : List.of("/kv/plain", "/kv/a%2Fb%25?x=%20", "/kv/%2E%2E", "/admin%2Fmembers")) {
                 await().untilAsserted(() -> assertThat(
                                 get(url + target, TOKEN).headers().allValues("Location"))
@@ -105,6 +102,19 @@ class WitnessCommandTest {
             witness.terminate();
             assertThat(witness.exitCode()).isEqualTo(143);
             assertThat(directory.resolve("events")).content().contains("node_stopped");
+        }
+    }
+
+    private void assertServesOperators(String url) throws IOException, InterruptedException {
+        assertThat(get(url + "/health/ready", "").statusCode()).isEqualTo(200);
+        assertThat(get(url + "/metrics", "wrong").statusCode()).isEqualTo(401);
+        assertThat(get(url + "/metrics", TOKEN).body()).contains("raft_term", "raft_witness_free_bytes");
+        assertThat(get(url + "/admin/members", TOKEN).body()).contains("\"witness\":true");
+        Path token = Files.writeString(directory.resolve("token"), TOKEN);
+        for (String command : List.of("doctor --wait=30s", "status --json", "members --json")) {
+            String[] words = command.split(" ", -1);
+            InProcess.run(BalsaMain.commandLine(), List.of(words[0], words[1], "--cluster", url, "--token-file", token))
+                    .succeeded();
         }
     }
 

@@ -17,6 +17,9 @@ public record LeaderRedirect(RaftNode node) implements Route.Handler {
 
     @Override
     public Response handle(Request request) {
+        if ((request.path() + "/").startsWith("/host/")) { // by this 404, the tools tell a node from a host
+            return Response.error(404, "no such route: " + request.path());
+        }
         AddressBook addresses =
                 id -> Optional.ofNullable(node.clientAddresses().known().get(id));
         String target =
