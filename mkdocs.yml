@@ -107,6 +107,7 @@ nav:
           - adr/elections.md
           - adr/membership.md
           - adr/bootstrap.md
+          - adr/witnesses.md
           - adr/self-managed.md
           - adr/histories-and-levels.md
           - adr/divergence.md

@@ -48,6 +48,9 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
     @Override
     public CompletableFuture<SnapshotInfo> backup(long index, Path file) {
         Objects.requireNonNull(file, "file");
+        if (runtime.lifecycle().isWitness()) {
+            return export(file); // which refuses, and says why
+        }
         return warnIfShort(runtime.lifecycle()
                 .ask(node -> new SnapshotCall(node.replica.snapshotService).backup(covering(index), file)));
     }

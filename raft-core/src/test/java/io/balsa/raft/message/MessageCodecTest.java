@@ -127,6 +127,7 @@ class MessageCodecTest {
                         new SnapshotChunk(
                                 5, ONE, TWO, SNAPSHOT, 16, SnapshotBytes.of(ByteBuffer.wrap(new byte[] {1, 2, 3}))),
                         "014a" + TERM_FROM_TO_HEX + SNAPSHOT_HEX + "0000000000000010" + "00000003" + "010203"),
+                Arguments.of(new WitnessFloor(5, ONE, TWO, 7), "014b" + TERM_FROM_TO_HEX + "0000000000000007"),
                 Arguments.of(new HashRequest(5, ONE, TWO, 7), "0145" + TERM_FROM_TO_HEX + "0000000000000007"),
                 Arguments.of(
                         new HashReply(5, ONE, TWO, -2, new byte[] {1, 2, 3}),

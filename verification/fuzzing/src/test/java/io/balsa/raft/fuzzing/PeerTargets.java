@@ -44,6 +44,7 @@ import io.balsa.raft.message.SnapshotChunk;
 import io.balsa.raft.message.StateDiverged;
 import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.message.VersionReport;
+import io.balsa.raft.message.WitnessFloor;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.host.HostTargets;
 import io.balsa.raft.runtime.state.GroupState;
@@ -179,6 +180,7 @@ final class PeerTargets {
                 new ReplacementRequest(2, ONE, TWO, Samples.SNAPSHOT),
                 new ChunkRequest(2, ONE, TWO, Samples.SNAPSHOT, 10),
                 new SnapshotChunk(2, ONE, TWO, Samples.SNAPSHOT, 10, SnapshotBytes.of(ByteBuffer.allocate(8))),
+                new WitnessFloor(2, ONE, TWO, 9),
                 new HashRequest(2, ONE, TWO, 9),
                 new HashReply(2, ONE, TWO, 4, HashSpan.of(4, 11).encode()),
                 new StateDiverged(2, ONE, TWO, 4, TWO, 9, 5, 6));
