@@ -47,7 +47,7 @@ class TableThreadsTest {
         final StateTable<Long, Long> rows = declareTable("rows", Codec.int64(), Codec.int64());
         final State<Long> counter = state(0L, Codec.int64());
         final StateTable<ByteBuffer, Long> byBytes = declareTable(
-                "rows-by-bytes", Codec.<ByteBuffer>of(key -> key.array().clone(), ByteBuffer::wrap), Codec.int64());
+                "rows-by-bytes", Codec.<ByteBuffer>of(key -> new byte[] {key.get(0)}, ByteBuffer::wrap), Codec.int64());
         volatile Runnable next = () -> {};
 
         @Override
