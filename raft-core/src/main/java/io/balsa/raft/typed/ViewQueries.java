@@ -16,17 +16,22 @@ final class ViewQueries {
 
     private record Running(List<RowTree<?, byte[]>> tables, CountDownLatch ended) {}
 
-    private final Map<Thread, Running> running = new ConcurrentHashMap<>();
+    private static final Map<Thread, Running> NO_VIEWS = Map.of();
 
-    // It is set before the first view is published, and spares a state machine without views the lookups.
-    private boolean hasViews;
+    // It is replaced before the first view is published, so a state machine without views has no map.
+    private volatile Map<Thread, Running> running = NO_VIEWS;
 
     /** A handler whose thread sees these rows. They are in the order in which the tables were declared. */
-    QueryHandler viewOf(List<RowTree<?, byte[]>> tables, QueryHandler handler) {
-        if (!hasViews) {
-            hasViews = true;
+    synchronized QueryHandler viewOf(List<RowTree<?, byte[]>> tables, QueryHandler handler) {
+        if (!hasViews()) {
+            running = new ConcurrentHashMap<>();
         }
         return query -> run(new Running(tables, new CountDownLatch(1)), handler, query);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an empty map of views equals it too
+    private boolean hasViews() {
+        return running != NO_VIEWS;
     }
 
     private byte[] run(Running view, QueryHandler handler, byte[] query) {
@@ -43,12 +48,12 @@ final class ViewQueries {
     /** The rows that this thread's query sees; null if the thread runs no query on a view. */
     @Nullable
     List<RowTree<?, byte[]>> tables() {
-        Running view = hasViews ? running.get(Thread.currentThread()) : null;
+        Running view = hasViews() ? running.get(Thread.currentThread()) : null;
         return view == null ? null : view.tables();
     }
 
     boolean isAnyRunning() {
-        return hasViews && !running.isEmpty();
+        return !running.isEmpty();
     }
 
     /** Waits up to a second for the queries that are running now. If they end, none of them was waiting for this thread. */
