@@ -40,10 +40,8 @@ final class Settings {
         values.load(new StringReader(markBackslashes(text.lines().toList())));
     }
 
-    /** An address, which is never valid in quotes. */
     String text(String name) {
         String value = value(name);
-        checkThat(!QUOTED.matcher(value).matches(), name + " is in quotes; remove them");
         doubtAbout(name).ifPresent(doubt -> LOG.warn("{}: {}. It is read as {}", file, doubt, value));
         return value;
     }

@@ -103,6 +103,14 @@ class SettingsTest {
     }
 
     @Test
+    void addressInQuotesIsKeptWithAWarning() throws IOException {
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
+            assertThat(read("member.1='a:1'", UTF_8).members()).isEqualTo(Map.of(1L, "'a:1'"));
+            assertThat(log.containing("member.1 is in quotes")).hasSize(1);
+        }
+    }
+
+    @Test
     void misreadPathThatExistsIsKeptWithAWarning() throws IOException {
         Path used = Files.createDirectory(directory.resolve("queue7"));
         Settings settings = read("data=" + directory.toString().replace('\\', '/') + "/queue\\{id}", UTF_8);
@@ -163,7 +171,6 @@ class SettingsTest {
         assertThatThrownBy(() -> settings.path("data")).hasMessageContaining("data is in quotes");
         assertThatThrownBy(() -> settings.path("key")).hasMessageContaining("lacks key");
         assertThatThrownBy(settings::members).hasMessageContaining("member.one must end with a server's id");
-        assertThatThrownBy(() -> settings.text("data")).hasMessageContaining("data is in quotes");
         assertThatThrownBy(() -> read("", UTF_8)).hasMessageContaining("the file is empty");
     }
 
