@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class GuardedRows<K extends Comparable<? super K>> {
 
     private static final int MAX_WRITTEN_KEYS = 32;
+    private static final int MAX_UNDO_BYTES = 1 << 20;
+    private static final int UNDO_STEP_BYTES = 64; // beside the old row
     private static final int MIN_READ_ATTEMPTS = 3;
     private static final long READ_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -33,6 +35,8 @@ final class GuardedRows<K extends Comparable<? super K>> {
     private long writtenIn;
     private final List<K> writtenKeys = new ArrayList<>(0);
     private boolean hasWrittenMore; // than those keys
+    private long undoBytes; // what its steps keep in the heap
+    private boolean isCaptured; // a capture undoes its further writes
 
     GuardedRows(String table) {
         this.table = table;
@@ -111,7 +115,7 @@ final class GuardedRows<K extends Comparable<? super K>> {
                 return tree.put(key, row);
             }
             byte[] old = tree.exchange(key, row);
-            scope.onUndo(() -> undo(key, old));
+            addUndoStep(scope, key, old);
             return old == null;
         } finally {
             unlock();
@@ -124,7 +128,7 @@ final class GuardedRows<K extends Comparable<? super K>> {
         try {
             Map.Entry<K, byte[]> old = tree.row(key);
             if (old != null && scope != null && beginWrite(scope, old.getKey())) {
-                scope.onUndo(() -> undo(old.getKey(), old.getValue()));
+                addUndoStep(scope, old.getKey(), old.getValue());
             }
             return old != null && tree.remove(key);
         } finally {
@@ -136,8 +140,8 @@ final class GuardedRows<K extends Comparable<? super K>> {
     void replace(@Nullable ChangeScope scope, RowTree<K, byte[]> rows) {
         lock();
         try {
-            if (scope != null && beginWrite(scope, null)) {
-                undoToCapture(scope);
+            if (scope != null) {
+                var unused = beginWrite(scope, null);
             }
             tree.adopt(rows);
         } finally {
@@ -146,7 +150,8 @@ final class GuardedRows<K extends Comparable<? super K>> {
     }
 
     /**
-     * Returns whether the write needs an undo step of its own. One capture undoes a whole change that is sure to be discarded.
+     * Returns whether the write needs an undo step of its own. One capture undoes a whole change that is sure to be discarded. It also undoes
+     * the rest of a long command, whose steps would keep every version of a row that the command rewrites.
      *
      * @param key null for all keys
      */
@@ -157,19 +162,30 @@ final class GuardedRows<K extends Comparable<? super K>> {
             writtenIn = change;
             writtenKeys.clear();
             hasWrittenMore = false;
-            if (scope.discardsWrites()) {
-                undoToCapture(scope);
-            }
+            undoBytes = 0;
+            isCaptured = false;
         }
         if (key == null || writtenKeys.size() == MAX_WRITTEN_KEYS) {
             hasWrittenMore = true;
         } else {
             writtenKeys.add(key);
         }
-        return scope.needsUndoStep() && !scope.discardsWrites();
+        if (!scope.needsUndoStep() || isCaptured) {
+            return false;
+        }
+        if (key == null || scope.discardsWrites() || undoBytes >= MAX_UNDO_BYTES) {
+            undoToCapture(scope);
+        }
+        return !isCaptured;
+    }
+
+    private void addUndoStep(ChangeScope scope, K key, byte @Nullable [] old) {
+        undoBytes += UNDO_STEP_BYTES + (old == null ? 0 : old.length);
+        scope.onUndo(() -> undo(key, old));
     }
 
     private void undoToCapture(ChangeScope scope) {
+        isCaptured = true;
         RowTree<K, byte[]> before = tree.capture();
         scope.onUndo(() -> replace(null, before));
     }

@@ -102,6 +102,9 @@ class TableModelTest {
     }
 
     private void steps() {
+        if (random.nextInt(30) == 0) {
+            random.ints(25_000).forEach(unused -> write()); // so many that a capture replaces their undo steps
+        }
         for (int step = random.nextInt(8); step > 0; step--) {
             int kind = random.nextInt(40);
             if (kind == 0 && !captures.isEmpty()) {
