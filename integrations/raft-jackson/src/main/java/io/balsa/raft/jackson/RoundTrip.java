@@ -253,6 +253,8 @@ final class RoundTrip {
             compareInOrder(elements, copy);
         } else if (copy instanceof Set ? containsAll(copy, elements) : areEqualAsSets(elements, copy)) {
             compareEqualElements(elements, copy);
+        } else if (whole instanceof Set && Arrays.equals(elements.toArray(), copy.toArray())) {
+            compareInOrder(elements, copy); // a set that is read as a list usually keeps its order
         } else {
             comparePairs(elements, copy); // the elements may lack an equals method
         }

@@ -301,6 +301,32 @@ final class LossyValuesTest {
                 .isEqualTo(new Put(Map.of("n", 5), List.of("a"), Optional.empty()));
     }
 
+    record Counted(int id) {
+        static final AtomicLong WRITES = new AtomicLong();
+
+        @JsonValue
+        @Override
+        public int id() {
+            WRITES.incrementAndGet();
+            return id;
+        }
+    }
+
+    record Basket(Collection<Counted> items) {}
+
+    @Test
+    void aSetInACommandsCollectionIsCheckedAsCheaplyAsAList() {
+        Codec<Basket> codec = JacksonCodec.protocol(Basket.class, Long.class, Long.class, Long.class)
+                .commands();
+        List<Counted> items = Stream.of(3, 1, 2).map(Counted::new).toList();
+        codec.encode(new Basket(items));
+        long writesOfList = Counted.WRITES.getAndSet(0);
+
+        codec.encode(new Basket(new HashSet<>(items)));
+
+        assertThat(Counted.WRITES.get()).isPositive().isEqualTo(writesOfList);
+    }
+
     @Test
     void aCommandMayHoldTypedValuesInADocument() {
         Put sent = new Put(Map.of(1, new Point(1, 2), 2, TimeUnit.DAYS), List.of(), Optional.empty());
