@@ -3,10 +3,14 @@ package io.balsa.raft.typed;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftHealth;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs why a {@link TypedClient#follow} has ended, unless its node or client was closed. Few callers look at a future that never succeeds. */
 record FollowFailures(ServiceChannel channel, Class<?> consumer) implements Consumer<Throwable> {
+
+    /** Names the consumer's class, because the query may be confidential. */
+    private static final String ENDED = "A follow has ended, so {} gets no more answers: {}";
 
     @Override
     public void accept(Throwable failure) {
@@ -18,21 +22,20 @@ record FollowFailures(ServiceChannel channel, Class<?> consumer) implements Cons
                 warn(failure);
             } else {
                 var unused = local.node().terminated().whenComplete((closed, cause) -> {
-                    if (cause != null) {
-                        warn(cause);
+                    if (cause != null) { // without its stack, which the node has logged, and which each follow would
+                        // repeat
+                        log().warn(ENDED, consumer.getName(), cause.toString());
                     }
                 });
             }
         }
     }
 
-    /** Names the consumer's class, because the query may be confidential. */
     private void warn(Throwable reason) {
-        LoggerFactory.getLogger(TypedClient.class)
-                .warn(
-                        "A follow has ended, so {} gets no more answers: {}",
-                        consumer.getName(),
-                        reason.toString(),
-                        reason);
+        log().warn(ENDED, consumer.getName(), reason.toString(), reason);
+    }
+
+    private static Logger log() {
+        return LoggerFactory.getLogger(TypedClient.class);
     }
 }

@@ -143,6 +143,7 @@ final class FollowLifecycleTest {
         assertThatThrownBy(following::get).hasCauseInstanceOf(NodeStoppedException.class);
         await().untilAsserted(() ->
                 assertThat(log.containing(ENDED)).singleElement().asString().contains("unlucky"));
+        assertThat(log.withStack()).isNotEmpty().noneMatch(line -> line.contains(ENDED));
     }
 
     @Test
