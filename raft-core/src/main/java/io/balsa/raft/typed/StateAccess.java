@@ -164,11 +164,21 @@ final class StateAccess extends TypedState {
     }
 
     /** Whether commands can run between this thread's steps. They cannot during a change or a query. */
-    boolean isBesideCommands() {
+    private boolean isBesideCommands() {
         ChangeScope scope = node();
         return scope != null
                 && !scope.threads().isApplyThread()
                 && !scope.threads().includesThread(scope.threads().change());
+    }
+
+    /** Like {@link #isBesideCommands}, but true instead of waiting for an answer. */
+    boolean mayBeBesideCommands() {
+        ChangeScope scope = node();
+        if (scope == null || scope.threads().isApplyThread()) {
+            return false;
+        }
+        long change = scope.threads().change();
+        return scope.threads().isForeign(change) || !scope.threads().includesThread(change);
     }
 
     /** Returns a test of whether a thread works for the change that is open now. Without a node, every thread does. */

@@ -21,12 +21,17 @@ import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.typed.TableMachines.Bare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -247,6 +252,45 @@ class TableThreadsTest {
     }
 
     @Test
+    void scanDoesNotWaitForACommandThatHasNotWrittenItsTable() {
+        AtomicBoolean isRunning = new AtomicBoolean();
+        var command = propose(() -> {
+            machine.counter.set(1L);
+            isRunning.set(true);
+            while (!mayEnd.get()) {
+                Thread.onSpinWait();
+            }
+        });
+        await().untilTrue(isRunning);
+
+        var scan = CompletableFuture.supplyAsync(
+                () -> rows.from(150L).iterator().next().getKey(), task -> new Thread(task).start());
+
+        assertThat(scan).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(150L);
+        assertThat(command).isNotDone();
+    }
+
+    @Test
+    void workListOnAHelperThreadVisitsTheKeysThatItAdds() {
+        List<Long> visited = new ArrayList<>();
+        Runnable workList = () -> {
+            for (var row : rows.from(197L)) {
+                visited.add(row.getKey());
+                if (row.getKey() == 198) {
+                    rows.remove(199L);
+                    rows.put(500L, 1L);
+                }
+            }
+        };
+
+        propose(() -> CompletableFuture.runAsync(workList, task -> new Thread(task).start())
+                        .join())
+                .join();
+
+        assertThat(visited).containsExactly(197L, 198L, 500L);
+    }
+
+    @Test
     void parallelStreamReadsAndWritesForItsCommand() {
         Runnable doubling = () -> {
             rows.put(0L, 5L);
@@ -281,6 +325,30 @@ class TableThreadsTest {
                 .join();
 
         assertThat(rows.size()).isEqualTo(200 + 4_000);
+    }
+
+    @Test
+    void failedStreamsThatOnlyReadDoNotEachWaitForABusyPool() {
+        ForkJoinPool.commonPool().execute(() -> {
+            while (!mayEnd.get()) {
+                LockSupport.parkNanos(1_000_000);
+            }
+        });
+        machine.next = () -> LongStream.range(0, 200).parallel().forEach(key -> {
+            if (rows.contains(key)) {
+                fail();
+            }
+        });
+
+        var last = Stream.generate(() -> node.propose(new byte[0]))
+                .limit(500) // a wait of 200 ms for each would take 100 s
+                .toList()
+                .get(499);
+
+        assertThat(last)
+                .failsWithin(Duration.ofSeconds(20))
+                .withThrowableOfType(ExecutionException.class)
+                .withRootCauseInstanceOf(CommandFailedException.class);
     }
 
     @Test

@@ -178,7 +178,7 @@ public final class ChangeScope {
     /** Undoes the running command, which has failed. Returns false if the library level makes it keep some writes. */
     boolean undoAfter(Throwable failure) {
         if (hasTypedState) {
-            threads.awaitWorkers(failure);
+            threads.awaitWorkers(failure, hasWritten);
         }
         return undo();
     }

@@ -21,6 +21,7 @@ public final class ChangeThreads {
     private volatile Map<Thread, Verdict> helpers = Map.of();
     private volatile @Nullable ForkJoinPool helperPool;
     private long helperWrites; // guarded by this
+    private boolean poolHasOtherWork; // it has outlasted a wait; used by the runner
 
     ChangeThreads() {}
 
@@ -51,9 +52,14 @@ public final class ChangeThreads {
         }
     }
 
-    /** Waits for the workers that the open change has left behind by throwing. */
-    void awaitWorkers(Throwable failure) {
-        HelperThreads.awaitWorkers(failure, helperPool, this::helperWrites);
+    /**
+     * Waits for the workers that the open change has left behind by throwing. A pool with other work makes each wait last in full, so
+     * the waits then stop for as long as the streams only read.
+     */
+    void awaitWorkers(Throwable failure, boolean changeHasWritten) {
+        if (!poolHasOtherWork || changeHasWritten || helperWrites() > 0) {
+            poolHasOtherWork |= !HelperThreads.awaitWorkers(failure, helperPool, this::helperWrites);
+        }
     }
 
     /** The number of the open change, or a number that no change has. */

@@ -104,14 +104,15 @@ final class HelperThreads {
      * their pool is idle or, since the pool may have other work, until no helper has written for a while.
      *
      * @param pool null for the common pool
+     * @return false if the pool was still busy when the wait ended
      */
-    static void awaitWorkers(Throwable failure, @Nullable ForkJoinPool pool, LongSupplier writes) {
+    static boolean awaitWorkers(Throwable failure, @Nullable ForkJoinPool pool, LongSupplier writes) {
         ForkJoinPool workers = pool == null ? ForkJoinPool.commonPool() : pool;
         if (workers.isQuiescent()
                 || Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                         .limit(MAX_CAUSES)
                         .noneMatch(cause -> isInForkJoinTask(cause.getStackTrace()))) {
-            return;
+            return true;
         }
         long seen = writes.getAsLong();
         for (long sinceNanos = System.nanoTime(); !workers.isQuiescent(); ) {
@@ -120,8 +121,9 @@ final class HelperThreads {
                 seen = writes.getAsLong();
                 sinceNanos = System.nanoTime();
             } else if (System.nanoTime() - sinceNanos > QUIET_NANOS) {
-                return;
+                return false;
             }
         }
+        return true;
     }
 }
