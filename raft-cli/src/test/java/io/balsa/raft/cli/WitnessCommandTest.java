@@ -118,6 +118,26 @@ class WitnessCommandTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    @DisplayName("exits with 1 if its node fails")
+    void reportsAFailure() throws Exception {
+        Path data = directory.resolve("data");
+        List<Integer> ports = Ports.free(1);
+        Launcher launcher = Launcher.java()
+                .mainClass(BalsaMain.class, "witness", "--id", "2", "--join", "--peers", "1=127.0.0.1:" + ports.get(0))
+                .with("--data", data.toString(), "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0")
+                .with("--election-timeout", "100ms");
+        try (ChildProcess witness = launcher.start(directory)) {
+            witness.awaitLines(1, "witness 2");
+
+            Files.delete(data.resolve("identity"));
+
+            assertThat(witness.exitCode()).isEqualTo(ExitCode.FAILED);
+            assertThat(witness.log()).contains("balsa: the witness failed: ", "identity");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --join                               | must not list it with --join
