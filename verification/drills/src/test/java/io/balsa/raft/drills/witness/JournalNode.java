@@ -98,7 +98,7 @@ final class JournalNode {
     private final Set<Long> termsLed = ConcurrentHashMap.newKeySet();
     private final AtomicInteger leadershipCalls = new AtomicInteger();
     private final AtomicLong sentSnapshotBytes = new AtomicLong();
-    private volatile long cutPeer;
+    private final AtomicLong cutPeer = new AtomicLong();
 
     public static void main(String[] args) throws IOException {
         PrintStream replies = System.out;
@@ -198,7 +198,7 @@ final class JournalNode {
                 WrappedCalls.unwrap(node, Diagnosable.class).orElseThrow().firstLogIndex();
             case "sent-snapshot-bytes" -> sentSnapshotBytes.get();
             case "heap-bytes" -> heapBytes();
-            case "cut" -> cutPeer = Long.parseLong(arguments.get(0));
+            case "cut" -> cutPeer.getAndSet(Long.parseLong(arguments.get(0)));
             case "skew" -> {
                 journal.skew();
                 yield true;
@@ -291,7 +291,7 @@ final class JournalNode {
 
         @Override
         public void send(NodeId to, Frame frame) {
-            if (to.value() == cutPeer) {
+            if (to.value() == cutPeer.get()) {
                 return;
             }
             if (frame.lane() == Lane.BULK) {

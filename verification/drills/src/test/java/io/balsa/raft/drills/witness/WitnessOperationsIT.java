@@ -110,7 +110,7 @@ class WitnessOperationsIT extends WitnessedGroup {
         assertNothingLost(1, 2, 4);
 
         writes.startLoad();
-        askLeader("transfer 1");
+        askLeader("transfer 1"); // so that the leader replaces itself; node 1 may lead already
         startAs(Role.WITNESS, 5);
         change("replace 1 5 " + address(5));
         awaitVoters(2, 4, 5);
