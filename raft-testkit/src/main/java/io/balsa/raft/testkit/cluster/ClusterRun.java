@@ -28,7 +28,7 @@ import io.balsa.raft.testkit.world.DiskRollbacks;
 import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.Trace;
-import io.balsa.raft.testkit.world.Witnesses;
+import io.balsa.raft.testkit.world.InformedStores;
 import io.balsa.raft.testkit.world.World;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ public final class ClusterRun {
     private final World world;
     private final Optional<Trace> trace;
     private final SimulatedNetwork network;
-    private final Witnesses witnesses;
+    private final InformedStores informedStores;
     private final SafetyOracle oracle;
     private final CoverageWatch counters;
     private final Coverage coverage;
@@ -109,9 +109,9 @@ public final class ClusterRun {
         ServerEvents events = recorder.orElse(oracle);
         observer = new RunObserver(world, events, oracle.time(), counters, tracker, plan);
         network = new SimulatedNetwork(world, decisions, plan.networkProfile(), plan.size(), observer);
-        witnesses = new Witnesses(world);
+        informedStores = new InformedStores(world);
         SimulatedServer.Setup setup = new SimulatedServer.Setup(
-                world, network, witnesses, observer, plan, workload, coverage, this::runWhileBlocked);
+                world, network, informedStores, observer, plan, workload, coverage, this::runWhileBlocked);
         for (int number = 1; number <= plan.size(); number++) {
             servers.add(new SimulatedServer(setup, number));
         }
@@ -160,8 +160,8 @@ public final class ClusterRun {
         return this;
     }
 
-    Witnesses witnesses() {
-        return witnesses;
+    InformedStores informedStores() {
+        return informedStores;
     }
 
     /** Adds a user's own clients, which {@code setup} starts. */

@@ -18,7 +18,7 @@ import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.world.DiskLosses;
 import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.Trace;
-import io.balsa.raft.testkit.world.Witnesses;
+import io.balsa.raft.testkit.world.InformedStores;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -158,8 +158,8 @@ final class LastCopyScenario implements DiskLosses.Servers {
     }
 
     @Override
-    public Witnesses witnesses() {
-        return script.run.witnesses();
+    public InformedStores informedStores() {
+        return script.run.informedStores();
     }
 
     @Override

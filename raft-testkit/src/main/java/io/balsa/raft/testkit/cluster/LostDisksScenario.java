@@ -55,7 +55,7 @@ final class LostDisksScenario {
     private final int survivor;
 
     private final List<String> acknowledged = new ArrayList<>();
-    private final Set<Integer> witnesses = new TreeSet<>(); // nodes whose current store has heard of the history
+    private final Set<Integer> informed = new TreeSet<>(); // nodes whose current store has heard of the history
     private final Set<Integer> empty = new TreeSet<>(); // at their last check
     private final Set<Integer> bootstrappers = new TreeSet<>(); // leaders that were elected with an empty log
     private Optional<String> history = Optional.empty();
@@ -129,7 +129,7 @@ final class LostDisksScenario {
         }
         write(ALL);
         history = cluster.get(survivor).node().historyId();
-        history.ifPresent(cluster.run.witnesses()::expect);
+        history.ifPresent(cluster.run.informedStores()::expect);
     }
 
     /** This release marks the empty stores, and the earlier one bootstraps. All nodes usually stop before an entry names a store. */
@@ -222,9 +222,9 @@ final class LostDisksScenario {
     private void wipe(int id) {
         boolean mustJoin = origin == Origin.GROWN && (id != 1 || !explicit);
         List<Integer> others = ALL.stream().filter(each -> each != id).toList();
-        witnesses.remove(id);
+        informed.remove(id);
         int other = 6 - survivor - id;
-        if (!explicit && !witnesses.contains(other) && cluster.run.tracker().hasEmptyLog(NodeId.of(other))) {
+        if (!explicit && !informed.contains(other) && cluster.run.tracker().hasEmptyLog(NodeId.of(other))) {
             cluster.expectOtherHistories(); // only the survivor knows of the first history now
         }
         cluster.start(
@@ -265,16 +265,16 @@ final class LostDisksScenario {
                 && !instance.journal().containsAll(acknowledged)) {
             throw new Violation("H4", "node " + id + " leads with " + instance.journal() + " of " + acknowledged);
         }
-        if (status.lastIndex() == 0 && !hasSecondHistory && isWitness(instance.store())) {
-            witnesses.add(id);
+        if (status.lastIndex() == 0 && !hasSecondHistory && isInformed(instance.store())) {
+            informed.add(id);
         }
     }
 
     /** A joining node follows any leader, so the news comes too late if the node has already voted for an empty candidate. */
-    private boolean isWitness(ScriptedRun.Store store) {
+    private boolean isInformed(ScriptedRun.Store store) {
         NodeId id = NodeId.of(store.id());
-        return cluster.run.witnesses().hasHeard(id)
-                && (store.initial().contains(id) || !cluster.run.witnesses().mayHaveVotedBefore(id));
+        return cluster.run.informedStores().hasHeard(id)
+                && (store.initial().contains(id) || !cluster.run.informedStores().mayHaveVotedBefore(id));
     }
 
     /**
@@ -296,13 +296,13 @@ final class LostDisksScenario {
 
     /** Two wiped nodes that have never heard of the survivor cannot tell that their cluster is not new. */
     private void onSecondHistory(int id) {
-        if (explicit || (!witnesses.isEmpty() && !hasSecondHistory)) {
+        if (explicit || (!informed.isEmpty() && !hasSecondHistory)) {
             throw new Violation(
                     "H3",
                     "node " + id + " has a second history, although "
                             + (explicit
                                     ? "the bootstrap is explicit"
-                                    : "nodes " + witnesses + " had heard of the first"));
+                                    : "nodes " + informed + " had heard of the first"));
         }
         hasSecondHistory = true;
     }

@@ -40,7 +40,7 @@ import io.balsa.raft.testkit.world.SimulatedCheckpoints;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.SimulatedProcess;
 import io.balsa.raft.testkit.world.SimulatedViews;
-import io.balsa.raft.testkit.world.Witnesses;
+import io.balsa.raft.testkit.world.InformedStores;
 import io.balsa.raft.testkit.world.World;
 import io.balsa.raft.testkit.world.WorldScheduler;
 import java.io.IOException;
@@ -83,7 +83,7 @@ final class SimulatedServer extends SimulatedProcess {
     record Setup(
             World world,
             SimulatedNetwork network,
-            Witnesses witnesses,
+            InformedStores informedStores,
             RunObserver observer,
             Plan plan,
             Workload workload,
@@ -505,7 +505,7 @@ final class SimulatedServer extends SimulatedProcess {
                 initialMembership,
                 wrapper.apply(adapt(timers == null ? withJournal(newMachine) : timers)),
                 new ObservedStorage(storage, this, setup.observer, setup.coverage),
-                setup.witnesses.watch(
+                setup.informedStores.watch(
                         managedProcess.isPresent() ? managedProcess.get().transport : setup.network.transport()),
                 build.map(own -> own.declaredIn(setup.plan.config())).orElse(setup.plan.config()),
                 Runnable::run,

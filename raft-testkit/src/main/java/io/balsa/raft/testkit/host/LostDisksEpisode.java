@@ -11,7 +11,7 @@ import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.world.DiskLosses;
 import io.balsa.raft.testkit.world.DiskLosses.Origin;
-import io.balsa.raft.testkit.world.Witnesses;
+import io.balsa.raft.testkit.world.InformedStores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -153,8 +153,8 @@ final class LostDisksEpisode implements DiskLosses.Servers {
     }
 
     @Override
-    public Witnesses witnesses() {
-        return group.witnesses;
+    public InformedStores informedStores() {
+        return group.informedStores;
     }
 
     @Override

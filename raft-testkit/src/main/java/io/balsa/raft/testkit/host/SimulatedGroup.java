@@ -16,7 +16,7 @@ import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.workload.CommandSizes;
 import io.balsa.raft.testkit.workload.OutcomeCounts;
-import io.balsa.raft.testkit.world.Witnesses;
+import io.balsa.raft.testkit.world.InformedStores;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,7 +42,7 @@ final class SimulatedGroup {
     final int id;
     final GroupApplication application;
     final GroupTimers timers;
-    final Witnesses witnesses;
+    final InformedStores informedStores;
     final CounterHistory clientHistory = new CounterHistory();
 
     /** Replaced when a restore or a new bootstrap starts another history. */
@@ -65,7 +65,7 @@ final class SimulatedGroup {
         this.id = id;
         this.hosts = hosts;
         oracle = newOracle();
-        witnesses = new Witnesses(cluster.world);
+        informedStores = new InformedStores(cluster.world);
         application = new GroupApplication(cluster, this);
         timers = new GroupTimers(cluster, this);
     }

@@ -127,7 +127,7 @@ final class SimulatedReplica implements Probe {
                 initial,
                 adapt(outermost),
                 new ObservedStorage(storage),
-                group.witnesses.watch(transport),
+                group.informedStores.watch(transport),
                 cluster.plan.config(),
                 Runnable::run,
                 new EventEmitter(id),

@@ -63,9 +63,9 @@ public final class LinearizabilityChecker {
 
     private static <S, I, O> Verdict check(
             Model<S, I, O> model, String partition, List<Operation<I, O>> operations, long limit) {
-        Witness<I, O> witness = new Witness<>(operations);
-        return witness.isValid(model)
-                ? new Verdict.Linearizable(witness.size())
+        ProposedOrder<I, O> proposed = new ProposedOrder<>(operations);
+        return proposed.isValid(model)
+                ? new Verdict.Linearizable(proposed.size())
                 : new Search<>(model, partition, operations, limit).run();
     }
 }

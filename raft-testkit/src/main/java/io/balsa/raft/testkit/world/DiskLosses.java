@@ -48,7 +48,7 @@ public final class DiskLosses {
 
         NodeId nodeId(int id);
 
-        Witnesses witnesses();
+        InformedStores informedStores();
 
         void advance(long nanos);
 
@@ -80,7 +80,7 @@ public final class DiskLosses {
                 .boxed()
                 .toList();
         history = servers.node(survivor).orElseThrow().historyId();
-        history.ifPresent(servers.witnesses()::expect);
+        history.ifPresent(servers.informedStores()::expect);
     }
 
     /**
@@ -123,14 +123,14 @@ public final class DiskLosses {
             servers.crash(survivor);
         }
         others.forEach(servers::crash);
-        boolean isWitness = mustRefuseBootstrap(copier);
+        boolean isInformed = mustRefuseBootstrap(copier);
         watchUntil(() -> false, 300 * MILLISECOND, 50 * MILLISECOND);
         long copied = lastIndex(copier);
         if (draws.nextBoolean()) {
             servers.crash(copier);
             servers.start(copier);
         }
-        if (isWitness && draws.chance(0.8)) {
+        if (isInformed && draws.chance(0.8)) {
             others.forEach(this::wipe);
             if (copied < whole) {
                 servers.onMajorityWiped(/* duringCopy= */ copied > 0);
@@ -151,7 +151,7 @@ public final class DiskLosses {
     private boolean mustRefuseBootstrap(int id) {
         return origin == Origin.EXPLICIT
                 || lastIndex(id) > 0
-                || (servers.node(id).isPresent() && servers.witnesses().hasHeard(servers.nodeId(id)));
+                || (servers.node(id).isPresent() && servers.informedStores().hasHeard(servers.nodeId(id)));
     }
 
     /** Returns whether the condition came true in time. */

@@ -406,12 +406,12 @@ final class BootstrapTest {
     @Test
     void aNodeWithEvidenceFollowsNoOtherHistory() {
         leaveEvidenceOnNodeTwo();
-        Store witness = cluster.get(2).store();
+        Store informed = cluster.get(2).store();
         cluster.killAll();
         startEmpty(1, 3);
         cluster.write("second history", 1, 3);
 
-        start(witness);
+        start(informed);
         cluster.advance(5 * SECOND);
 
         assertThat(node(2).status().lastIndex()).isZero();
@@ -527,12 +527,12 @@ final class BootstrapTest {
     @Test
     void explicitNodesShareTheirEvidenceUnasked() {
         String history = leaveEvidenceOnNodeTwo();
-        Store witness = cluster.get(2).store();
+        Store informed = cluster.get(2).store();
         cluster.killAll();
         explicit = true;
         startEmpty(1, 3);
 
-        start(witness);
+        start(informed);
         cluster.advance(SECOND);
 
         assertThat(ALL).allMatch(id -> says(id, Kind.CANNOT_VOTE, history));

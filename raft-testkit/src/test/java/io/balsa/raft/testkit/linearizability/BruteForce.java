@@ -33,7 +33,7 @@ final class BruteForce {
 
     private static boolean anyPermutationIsValid(List<Operation<Input, Output>> order, int fixed) {
         if (fixed == order.size()) {
-            return isWitness(order);
+            return isLinearization(order);
         }
         for (int i = fixed; i < order.size(); i++) {
             Collections.swap(order, fixed, i);
@@ -46,7 +46,7 @@ final class BruteForce {
     }
 
     /** Whether an order agrees with real time, and running it sequentially yields the recorded responses. */
-    static boolean isWitness(List<Operation<Input, Output>> order) {
+    static boolean isLinearization(List<Operation<Input, Output>> order) {
         RegisterMap store = new RegisterMap();
         for (int i = 0; i < order.size(); i++) {
             Operation<Input, Output> operation = order.get(i);

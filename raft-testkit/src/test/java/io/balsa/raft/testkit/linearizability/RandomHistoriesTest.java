@@ -75,7 +75,7 @@ class RandomHistoriesTest {
             order.removeIf(operation -> !search.order().contains(operation));
             order.sort((a, b) -> search.order().indexOf(a) - search.order().indexOf(b));
 
-            assertThat(BruteForce.isWitness(order))
+            assertThat(BruteForce.isLinearization(order))
                     .as("-Dseed=%d %s", seed, order)
                     .isTrue();
             assertThat(verdict instanceof Verdict.Linearizable)

@@ -8,13 +8,13 @@ import java.util.Optional;
  * A proposed order of one partition's operations. If it agrees with real time and the model returns the same responses
  * in that order, the operations are linearizable by definition.
  */
-final class Witness<I, O> {
+final class ProposedOrder<I, O> {
 
     private final List<Operation<I, O>> order; // includes the unknown operations that are claimed to have taken effect
     private final boolean coversAllCompleted;
 
     /** Orders the operations by their hints. */
-    Witness(List<Operation<I, O>> operations) {
+    ProposedOrder(List<Operation<I, O>> operations) {
         order = operations.stream()
                 .filter(operation -> operation.guess() != Operation.NEVER)
                 .sorted(Comparator.comparingLong((Operation<I, O> operation) -> operation.guess())

@@ -26,7 +26,7 @@ import java.util.Set;
  * candidate (H3). It never asks a node, because a node that ignores the evidence would deny having seen any. It reads the stamps as
  * {@code docs/internals/peer-messages.md} specifies them.
  */
-public final class Witnesses {
+public final class InformedStores {
 
     /** The time that a node has to handle a frame and store the evidence. */
     private static final long STORING_NANOS = 100_000_000;
@@ -42,7 +42,7 @@ public final class Witnesses {
         final Set<NodeId> earlyCandidates = new HashSet<>(); // empty stores that asked for a vote before the news came
         final Map<NodeId, Long> forbiddenTerms = new HashMap<>(); // of the later empty candidates
         OptionalLong toldNanos = OptionalLong.empty(); // when the news reached the current process
-        boolean isWitness;
+        boolean isInformed;
 
         Store(long id) {
             this.id = id;
@@ -53,7 +53,7 @@ public final class Witnesses {
     private final Map<NodeId, Store> stores = new HashMap<>();
     private long history; // 0 while frames are ignored
 
-    public Witnesses(World world) {
+    public InformedStores(World world) {
         this.world = world;
     }
 
@@ -93,9 +93,9 @@ public final class Witnesses {
         if (store == null) {
             return false;
         }
-        store.isWitness |=
+        store.isInformed |=
                 store.toldNanos.isPresent() && world.nowNanos() - store.toldNanos.getAsLong() >= STORING_NANOS;
-        return store.isWitness;
+        return store.isInformed;
     }
 
     /** Whether an empty store that still exists asked this node for its vote before the node heard of the history. */
@@ -141,7 +141,7 @@ public final class Witnesses {
     }
 
     private static void onEmptyCandidate(Store store, RequestVote request) {
-        if (!store.isWitness) {
+        if (!store.isInformed) {
             store.earlyCandidates.add(request.from());
         } else if (!store.earlyCandidates.contains(request.from()) && request.cause() != RequestVote.Cause.BOOTSTRAP) {
             store.forbiddenTerms.put(request.from(), request.term());
