@@ -8,6 +8,7 @@ import io.balsa.raft.witness.WitnessStores;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.function.Predicate;
 
 /**
@@ -111,16 +112,33 @@ final class WitnessRules {
 
     /**
      * A witness that must lose its vote, because another voter is a witness too. No change leads there, but two initial members can both
-     * start as witnesses. The witness that the log has named first keeps its vote.
+     * start as witnesses. The witness that the log has named first keeps its vote, unless only the other one gives the leader a quorum.
      */
     Optional<NodeId> surplusWitness() {
         List<NodeId> witnesses = hasWitness(log.membership()) ? witnessesOf(log.membership()) : List.of();
         return witnesses.size() < 2
                 ? Optional.empty()
                 : witnesses.stream()
-                        .filter(id -> !id.equals(core.self()))
+                        .filter(id -> !id.equals(core.self()) && hasQuorumWithout(id))
                         .max(Comparator.comparing((NodeId id) -> log.storeOf(id) == 0)
                                 .thenComparing(Comparator.naturalOrder()));
+    }
+
+    /** A demotion that leaves no working majority could never commit, and would stop a group that has a quorum. */
+    private boolean hasQuorumWithout(NodeId demoted) {
+        SortedSet<NodeId> voters = log.membership().voters();
+        long replying =
+                voters.stream().filter(id -> !id.equals(demoted) && replies(id)).count();
+        return 2 * replying > voters.size() - 1;
+    }
+
+    private boolean replies(NodeId id) {
+        Progress follower = leader.follower(id);
+        return follower == null
+                ? id.equals(core.self())
+                : follower.confirmedRound() > 0
+                        && core.nowNanos() - follower.lastHeardNanos()
+                                < core.settings().electionTimeoutNanos();
     }
 
     // --- when a membership may be appended ---
