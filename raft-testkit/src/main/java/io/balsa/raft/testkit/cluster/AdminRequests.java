@@ -3,6 +3,7 @@ package io.balsa.raft.testkit.cluster;
 import io.balsa.raft.BatchConfig;
 import io.balsa.raft.PipelineConfig;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Member;
@@ -10,6 +11,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.WitnessCounter;
 import io.balsa.raft.testkit.plan.ActionKind;
 import io.balsa.raft.testkit.plan.AdminAction;
 import io.balsa.raft.testkit.plan.Plan;
@@ -22,8 +24,11 @@ import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Draws the requests of an admin action, limited to those that leave the cluster able to make progress. */
 final class AdminRequests {
@@ -61,9 +66,7 @@ final class AdminRequests {
         return switch (kind) {
             case TRANSFER -> List.of(transfer(status, draws));
             case SNAPSHOT -> snapshots(draws);
-            case EXPORT ->
-                List.of(AdminRequest.plain(
-                        "export its snapshot", node -> node.snapshots().export(new ByteArrayOutputStream())));
+            case EXPORT -> List.of(export(serverOf(status.identity().node())));
             case SWITCH_SETTINGS -> {
                 boolean restoresOriginal = draws.nextBoolean();
                 switchSettings(restoresOriginal, draws);
@@ -71,6 +74,18 @@ final class AdminRequests {
             }
             default -> change(kind, adminAction, status, draws).map(List::of).orElse(List.of());
         };
+    }
+
+    private SimulatedServer serverOf(NodeId id) {
+        return servers.get((int) id.value() - 1);
+    }
+
+    /** No backup may contain a marker (X2). */
+    private static AdminRequest export(SimulatedServer server) {
+        Function<RaftNode, CompletableFuture<?>> call = node -> node.snapshots().export(new ByteArrayOutputStream());
+        return server.isWitness()
+                ? AdminRequest.illegal("export its marker", Set.of(ChangeRefusal.NO_SNAPSHOTS), call)
+                : AdminRequest.plain("export its snapshot", call);
     }
 
     private static List<AdminRequest> snapshots(Draws draws) {
@@ -123,6 +138,12 @@ final class AdminRequests {
                 || target.isEmpty()
                 || !supervisor.integrity().canProgressWith(target.get())) {
             return Optional.empty();
+        }
+        if (target.get().voters().stream()
+                        .filter(id -> serverOf(id).isWitness())
+                        .count()
+                > 1) {
+            supervisor.counters().coverage().count(WitnessCounter.SECOND_WITNESSES_REQUESTED);
         }
         SortedSet<NodeId> removed = new TreeSet<>(status.membership().members().keySet());
         removed.removeAll(target.get().members().keySet());
@@ -194,7 +215,7 @@ final class AdminRequests {
                 });
             case REMOVE -> remove(intended, step, draws);
             case REPLACE -> {
-                if (add(intended, step, /* voter= */ true, draws)) {
+                if (add(intended, step, /* voter= */ true, draws) && !removesWitness(intended, step, draws)) {
                     remove(intended, step, draws);
                 }
             }
@@ -227,6 +248,19 @@ final class AdminRequests {
         intended.add(new Member(server.id(), address), voter);
         step.descriptions.add("add " + server.id() + (voter ? " as a voter" : " as a learner"));
         return true;
+    }
+
+    /** Half of the replacements beside a witness replace the witness. Chance alone would seldom swap two witnesses. */
+    private boolean removesWitness(TargetMembership intended, StepContext step, Draws draws) {
+        Optional<NodeId> witness = intended.voters().stream()
+                .filter(id -> serverOf(id).isWitness() && intended.wasMember(id))
+                .findFirst()
+                .filter(id -> draws.nextBoolean());
+        witness.ifPresent(id -> {
+            intended.remove(id);
+            step.descriptions.add("remove " + id);
+        });
+        return witness.isPresent();
     }
 
     private static void remove(TargetMembership intended, StepContext step, Draws draws) {

@@ -25,10 +25,10 @@ import io.balsa.raft.testkit.workload.Workload;
 import io.balsa.raft.testkit.world.Bandwidth;
 import io.balsa.raft.testkit.world.DiskLosses;
 import io.balsa.raft.testkit.world.DiskRollbacks;
+import io.balsa.raft.testkit.world.InformedStores;
 import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.Trace;
-import io.balsa.raft.testkit.world.InformedStores;
 import io.balsa.raft.testkit.world.World;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -68,6 +68,7 @@ public final class ClusterRun {
     private final RunObserver observer;
     private final Optional<SelfManagement> selfManagement;
     private final Optional<OversizedCommands> oversized;
+    private final Optional<WitnessRun> witnesses;
     private int fullCheckEvery = FULL_CHECK_INTERVAL; // in events; most checks run after every event
     private Optional<Violation> violationWhileBlocked = Optional.empty();
     private Optional<UserClients> userClients = Optional.empty();
@@ -115,8 +116,7 @@ public final class ClusterRun {
         for (int number = 1; number <= plan.size(); number++) {
             servers.add(new SimulatedServer(setup, number));
         }
-        ServerSupervisor supervisor =
-                new ServerSupervisor(world, plan, servers, counters, tracker, events::isUnderRepair);
+        ServerSupervisor supervisor = new ServerSupervisor(world, plan, servers, counters, tracker, events);
         supervisor.onProcessExit(network::closeConnectionsOf);
         nemesis = new Nemesis(world, network, plan, servers, supervisor);
         operator = new Operator(world, plan, nemesis, servers, tracker);
@@ -133,6 +133,8 @@ public final class ClusterRun {
         selfManagement = plan.has(Trait.SELF_MANAGED) ? Optional.of(new SelfManagement(this)) : Optional.empty();
         selfManagement.ifPresent(observer::connect);
         oversized = plan.has(Trait.OVERSIZED) ? Optional.of(new OversizedCommands(this)) : Optional.empty();
+        witnesses = plan.has(Trait.WITNESS) ? Optional.of(new WitnessRun(this)) : Optional.empty();
+        witnesses.ifPresent(observer::connect);
     }
 
     /**
@@ -228,6 +230,7 @@ public final class ClusterRun {
         readers.ifPresent(
                 own -> own.requireCompleted(LivenessPhase.BOUND_IN_TIMEOUTS * plan.electionTimeoutMaxNanos()));
         userClients.ifPresent(UserClients::finish);
+        witnesses.ifPresent(WitnessRun::checkRecovered);
         oversized.ifPresent(OversizedCommands::requireService);
         if (plan.has(Trait.TIMED)) {
             new DeadlineChecks(this, timerClient).run(rollout);
@@ -316,6 +319,10 @@ public final class ClusterRun {
             if (draws.chance(DiskLosses.SHARE)) {
                 world.addToHash(new LastCopyScenario(plan.seed(), trace).run(coverage));
             }
+        } else if (witnesses.isPresent()) {
+            if (draws.chance(0.3)) {
+                new WitnessScenario(plan.seed(), trace, coverage).run();
+            }
         } else if (draws.chance(0.1)) {
             new HistoryScenario(plan.seed(), trace).run(coverage);
         } else if (draws.chance(0.06)) {
@@ -335,7 +342,7 @@ public final class ClusterRun {
         } else if (draws.chance(0.08)) {
             new FullDisksScenario(plan.seed(), trace).run(coverage);
         }
-        if (plan.has(Trait.THIN_LINKS) && selfManagement.isEmpty()) {
+        if (plan.has(Trait.THIN_LINKS) && selfManagement.isEmpty() && witnesses.isEmpty()) {
             new FullLinksScenario(new ScriptedRun(FullLinks.plan(plan.seed(), /* windows= */ 1), trace)).run(coverage);
         }
         if (LevelScenario.follows(plan)) {
@@ -360,6 +367,7 @@ public final class ClusterRun {
             Draws draws = Draws.stream(plan.seed(), "bandwidth");
             network.limitAll(() -> Bandwidth.scarce(draws.logUniform(2 << 10, 64 << 10), draws), draws);
         }
+        witnesses.ifPresent(WitnessRun::start);
         oversized.ifPresent(OversizedCommands::startFaults);
         selfManagement.ifPresentOrElse(
                 cluster -> cluster.faults.startServers(),
@@ -508,6 +516,10 @@ public final class ClusterRun {
 
     Optional<SelfManagement> selfManagement() {
         return selfManagement;
+    }
+
+    Optional<WitnessRun> witnesses() {
+        return witnesses;
     }
 
     Optional<LevelRollout> upgrade() {

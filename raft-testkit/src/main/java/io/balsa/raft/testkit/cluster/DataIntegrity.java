@@ -3,6 +3,7 @@ package io.balsa.raft.testkit.cluster;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.testkit.oracle.Quorums;
+import io.balsa.raft.testkit.oracle.ServerEvents;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Predicate;
@@ -16,7 +17,7 @@ final class DataIntegrity {
     private final MembershipTracker tracker;
     private final Membership initialMembership;
     private final List<SimulatedServer> servers;
-    private final Predicate<NodeId> underRepair; // servers that detected a loss and are not yet repaired
+    private final ServerEvents oracle;
     private final BitSet corrupted = new BitSet(); // servers that lost durable data and have not restarted since
     private final BitSet unstartable = new BitSet(); // corrupted servers that refused to start
     private final BitSet lostData = new BitSet(); // at any time in the run
@@ -26,8 +27,8 @@ final class DataIntegrity {
             MembershipTracker tracker,
             Membership initialMembership,
             List<SimulatedServer> servers,
-            Predicate<NodeId> underRepair) {
-        this.underRepair = underRepair;
+            ServerEvents oracle) {
+        this.oracle = oracle;
         this.tracker = tracker;
         this.initialMembership = initialMembership;
         this.servers = servers;
@@ -80,7 +81,7 @@ final class DataIntegrity {
     boolean hasUnrepairedLoss(SimulatedServer server) {
         return isLost(server)
                 || isCorrupted(server)
-                || underRepair.test(server.id())
+                || oracle.isUnderRepair(server.id())
                 || server.database().corruption.awaitsSnapshot();
     }
 
@@ -111,14 +112,33 @@ final class DataIntegrity {
         return Quorums.isQuorum(membership, votes);
     }
 
-    /** Whether the matching intact servers form a quorum of every membership that may still take effect. */
+    /** Whether the matching intact servers form a quorum of every membership that may still take effect, and have the state. */
     boolean isQuorumOfAll(Predicate<SimulatedServer> counted) {
         for (Membership membership : tracker.possible()) {
-            if (!isQuorum(membership, counted)) {
+            if (!isQuorum(membership, counted) || !isQuorumWithoutEitherWitness(membership, counted)) {
                 return false;
             }
         }
-        return true;
+        return oracle.canSupply(id -> {
+            SimulatedServer server = servers.get((int) id.value() - 1);
+            return isIntact(server, tracker.committed()) && counted.test(server);
+        });
+    }
+
+    /** A leader may be about to demote one of two initial witnesses, and its last replies from the other one may be outdated. */
+    private boolean isQuorumWithoutEitherWitness(Membership membership, Predicate<SimulatedServer> counted) {
+        List<SimulatedServer> voters = servers.stream()
+                .filter(server -> membership.isVoter(server.id()))
+                .toList();
+        List<SimulatedServer> witnesses =
+                voters.stream().filter(SimulatedServer::isWitness).toList();
+        if (witnesses.size() < 2 || !membership.equals(tracker.committed())) {
+            return true;
+        }
+        Predicate<SimulatedServer> votes = server -> isIntact(server, membership) && counted.test(server);
+        long remaining =
+                voters.stream().filter(votes).count() - (witnesses.stream().anyMatch(votes) ? 1 : 0);
+        return 2 * remaining > voters.size() - 1;
     }
 
     /** Whether the cluster can make progress without this server's data. */

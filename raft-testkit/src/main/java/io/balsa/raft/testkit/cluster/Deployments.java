@@ -2,9 +2,11 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.oracle.Quorums;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Trait;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Deploys and rolls back {@link Build}s during the faults. No node may report a divergence (B1). At the end all servers get one build, and
@@ -92,11 +95,14 @@ final class Deployments {
         }
         run.advance(boundNanos / 2);
         requireNoReport();
-        List<SimulatedServer> members = run.servers().stream()
+        List<SimulatedServer> members = SimulatedServer.fullReplicas(run.servers()).stream()
                 .filter(server ->
                         server.node().isPresent() && run.tracker().committed().contains(server.id()))
                 .toList();
-        if (members.size() < 2) {
+        // Only a quorum's hashes are compared, and a witness has none.
+        Predicate<NodeId> hasHash =
+                id -> !run.servers().get((int) id.value() - 1).isWitness();
+        if (members.size() < 2 || !Quorums.isQuorum(run.tracker().committed(), hasHash)) {
             return;
         }
         SimulatedServer victim = members.get(draws.nextInt(members.size()));

@@ -56,7 +56,12 @@ final class LevelScenario {
         for (long at = 0; at < run.plan().timing().chaosNanos(); at += draws.between(1, MAX_GAP_NANOS)) {
             SimulatedServer server =
                     run.servers().get(draws.nextInt(run.servers().size()));
-            run.world().in(at, () -> server.node().ifPresent(node -> send(server, node)));
+            run.world()
+                    .in(
+                            at,
+                            () -> server.node()
+                                    .filter(node -> !server.isWitness())
+                                    .ifPresent(node -> send(server, node)));
         }
         run.run(run::runPhases).violation().ifPresent(found -> {
             throw found;

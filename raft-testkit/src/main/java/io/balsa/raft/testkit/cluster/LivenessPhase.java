@@ -91,7 +91,9 @@ final class LivenessPhase {
             rollout.finish(boundNanos);
             requireConvergence(() -> membersOf(supervisor.startable()), "the upgraded cluster");
         });
-        run.watchers().ifPresent(watchers -> watchers.finish(membersOf(supervisor.startable()), boundNanos));
+        run.watchers()
+                .ifPresent(watchers ->
+                        watchers.finish(SimulatedServer.fullReplicas(membersOf(supervisor.startable())), boundNanos));
         requireAllCompleted();
         run.checkRecovered();
         if (run.plan().has(Trait.OVERLOAD)) {
@@ -203,7 +205,7 @@ final class LivenessPhase {
     }
 
     private Optional<SimulatedServer> leader() {
-        return run.nemesis().leader().filter(survivors::contains);
+        return run.nemesis().leader().filter(leader -> survivors.contains(leader) && !leader.isWitness());
     }
 
     /** Checks that the survivors serve writes and reads. */
@@ -225,7 +227,7 @@ final class LivenessPhase {
         require("L3", converged, description + " does not converge, " + describeProgress(all.get()));
         require("L5", !run.tracker().committed().isJoint(), "the membership is still joint");
         Object state = null;
-        for (SimulatedServer server : all.get()) {
+        for (SimulatedServer server : SimulatedServer.fullReplicas(all.get())) {
             Optional<StateMachine> machine = server.machine();
             Object ownState = machine.map(run.workload()::stateOf).orElseThrow();
             server.node()

@@ -274,7 +274,8 @@ final class LostDisksScenario {
     private boolean isInformed(ScriptedRun.Store store) {
         NodeId id = NodeId.of(store.id());
         return cluster.run.informedStores().hasHeard(id)
-                && (store.initial().contains(id) || !cluster.run.informedStores().mayHaveVotedBefore(id));
+                && (store.initial().contains(id)
+                        || !cluster.run.informedStores().mayHaveVotedBefore(id));
     }
 
     /**

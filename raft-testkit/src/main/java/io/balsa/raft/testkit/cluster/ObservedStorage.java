@@ -77,6 +77,7 @@ final class ObservedStorage extends ForwardingStorage {
         if (server.diskFaults().hasFailedSnapshotReceipt()) {
             throw new Violation("L3", server + " retries a snapshot although a failed sync made its store unusable");
         }
+        observer.onSnapshotBegins(server);
         return new SkipCountingSink(storage.receiveSnapshot(announced), coverage);
     }
 

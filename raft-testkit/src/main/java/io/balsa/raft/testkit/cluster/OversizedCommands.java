@@ -63,7 +63,7 @@ final class OversizedCommands {
         run.clients().forEach(SimulatedClient::stop);
         long boundNanos = LivenessPhase.BOUND_IN_TIMEOUTS * plan.electionTimeoutMaxNanos();
         run.advanceUntil(() -> run.servers().stream().noneMatch(SimulatedServer::isStalled), boundNanos);
-        for (SimulatedServer server : run.servers()) {
+        for (SimulatedServer server : SimulatedServer.fullReplicas(run.servers())) {
             long end = run.world().nowNanos() + boundNanos;
             for (Optional<RaftNode> node = proposer(server); node.isPresent(); node = proposer(server)) {
                 CompletableFuture<Applied> result = proposeLargest(node.get());

@@ -24,6 +24,7 @@ import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.coverage.CoverageWatch;
 import io.balsa.raft.testkit.coverage.OversizeWatch;
+import io.balsa.raft.testkit.coverage.WitnessCounter;
 import io.balsa.raft.testkit.oracle.FullReplay;
 import io.balsa.raft.testkit.oracle.ServerEvents;
 import io.balsa.raft.testkit.oracle.TimePace;
@@ -63,6 +64,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
     private @Nullable Operator operator;
     private Optional<PolicyRules> policyRules = Optional.empty();
     private Optional<Readers> readers = Optional.empty();
+    private Optional<WitnessRun> witnesses = Optional.empty();
     private boolean checking = true;
 
     RunObserver(
@@ -101,6 +103,10 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         policyRules = Optional.of(cluster.rules);
         nemesis().connect(cluster);
         operator().connect(cluster);
+    }
+
+    void connect(WitnessRun runWitnesses) {
+        witnesses = Optional.of(runWitnesses);
     }
 
     void connect(Readers runReaders) {
@@ -191,6 +197,11 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         counters.onLogPrefixDropped(server.id());
     }
 
+    /** The server's storage begins to receive a snapshot. */
+    void onSnapshotBegins(SimulatedServer server) {
+        witnesses.filter(own -> server.isWitness()).ifPresent(own -> own.onMarkerBegins(server));
+    }
+
     /** The state machine is being captured for a snapshot. */
     void onCaptured(SimulatedServer server) {
         if (checking) {
@@ -261,6 +272,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         }
         if (message instanceof NodeMessage nodeMessage) {
             counters.onDelivered(nodeMessage);
+            witnesses.ifPresent(own -> own.onDelivered(message));
         } else if (message instanceof HeartbeatReply reply) {
             policyRules.ifPresent(rules -> rules.onReply(reply));
         }
@@ -352,6 +364,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
             if (!checking) {
                 return;
             }
+            witnesses.ifPresent(own -> own.onSent(server, message));
             oracle.onSent(message);
             counters.onSent(message);
             nemesis().onSent(message);
@@ -373,6 +386,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
 
             tracker.onReady(server.id(), core, ready);
             oracle.onReady(server.id(), core, ready);
+            witnesses.ifPresent(WitnessRun::onReady);
             if (plan.has(Trait.VALIDATOR)) {
                 InvalidCommands.checkAppended(server, ready);
             }
@@ -381,6 +395,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
                     oracle.fullCheck();
                     nemesis().onLeader(server);
                     operator().onLeader();
+                    witnesses.ifPresent(own -> own.onLeader(server));
                 } else if (notice instanceof Notice.MembershipChanged change
                         && change.membership().isJoint()) {
                     operator().onJointMembership(server, ready.role() == RaftRole.LEADER);
@@ -426,7 +441,11 @@ final class RunObserver implements SimulatedNetwork.Watcher {
 
         @Override
         public void onApplying(EntryRun run, long first, long last) {
-            if (checking && replay.isPresent() && run.kind() != EntryKind.COMMAND && run.kind() != EntryKind.SESSION) {
+            if (checking
+                    && !server.isWitness()
+                    && replay.isPresent()
+                    && run.kind() != EntryKind.COMMAND
+                    && run.kind() != EntryKind.SESSION) {
                 for (long index = first; index <= last; index++) {
                     replay.get().onApplied(run, index, new byte[0]);
                 }
@@ -443,7 +462,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         public void onApplied(EntryRun run, long index, byte[] returned) {
             world.addToHash(index);
             oversize.onApplied(run, replay.isPresent());
-            if (!checking) {
+            if (!checking || server.isWitness()) {
                 return;
             }
             byte[] result = mixesBuilds ? Build.ofFirstBuild(returned) : returned;
@@ -472,6 +491,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
             world.addToHash(snapshot.index());
             world.log(server, () -> "has taken a " + snapshot);
             oracle.onSnapshotTaken(server.id(), snapshot);
+            witnesses.ifPresent(own -> own.onPublished(server, snapshot, WitnessCounter.MARKERS_TAKEN));
             counters.onSnapshotPublished(server.id(), snapshot);
         }
 
@@ -480,6 +500,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
             world.addToHash(snapshot.index());
             world.log(server, () -> "has received a " + snapshot);
             oracle.onSnapshotReceived(server.id(), snapshot);
+            witnesses.ifPresent(own -> own.onPublished(server, snapshot, WitnessCounter.MARKERS_INSTALLED));
             readers.ifPresent(own -> own.beforeStateChange(server));
             counters.onSnapshotPublished(server.id(), snapshot);
         }

@@ -1,12 +1,12 @@
 package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.coverage.CoverageWatch;
+import io.balsa.raft.testkit.oracle.ServerEvents;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Plan;
@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
@@ -37,6 +38,7 @@ final class ServerSupervisor {
     private final long[] downNanos; // by server: the length of its next outage
     private Optional<Violation> violation = Optional.empty();
     private Runnable onCrash = () -> {};
+    private Consumer<SimulatedServer> onWipe = server -> {};
     private IntConsumer onProcessExit = server -> {};
     private Predicate<SimulatedServer> mayStop = server -> false;
     private int crashes;
@@ -48,13 +50,13 @@ final class ServerSupervisor {
             List<SimulatedServer> servers,
             CoverageWatch counters,
             MembershipTracker tracker,
-            Predicate<NodeId> underRepair) {
+            ServerEvents oracle) {
         this.world = world;
         this.servers = servers;
         this.counters = counters;
         this.tracker = tracker;
         coverage = counters.coverage();
-        integrity = new DataIntegrity(tracker, plan.initialMembership(), servers, underRepair);
+        integrity = new DataIntegrity(tracker, plan.initialMembership(), servers, oracle);
         // A stream's name is only a salt. Renaming it would change every recorded seed.
         draws = Draws.stream(plan.seed(), "caretaker");
         for (int number = 1; number <= plan.size(); number++) {
@@ -70,6 +72,11 @@ final class ServerSupervisor {
 
     CoverageWatch counters() {
         return counters;
+    }
+
+    /** Registers a listener for servers that have just got an empty disk. */
+    void onWipe(Consumer<SimulatedServer> listener) {
+        onWipe = listener;
     }
 
     /** Registers a listener for crashes. */
@@ -237,6 +244,7 @@ final class ServerSupervisor {
         victim.wipe(joins, joinContacts);
         integrity.onWiped(victim);
         tracker.onWiped(victim.id());
+        onWipe.accept(victim);
     }
 
     // --- starting servers ---

@@ -17,6 +17,7 @@ import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.state.NoApplication;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StorageException;
@@ -33,6 +34,7 @@ import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.workload.Timers;
 import io.balsa.raft.testkit.workload.Upgrade;
 import io.balsa.raft.testkit.workload.Workload;
+import io.balsa.raft.testkit.world.InformedStores;
 import io.balsa.raft.testkit.world.MachineAdapter;
 import io.balsa.raft.testkit.world.ServerClock;
 import io.balsa.raft.testkit.world.ServerDisk;
@@ -40,7 +42,6 @@ import io.balsa.raft.testkit.world.SimulatedCheckpoints;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.SimulatedProcess;
 import io.balsa.raft.testkit.world.SimulatedViews;
-import io.balsa.raft.testkit.world.InformedStores;
 import io.balsa.raft.testkit.world.World;
 import io.balsa.raft.testkit.world.WorldScheduler;
 import java.io.IOException;
@@ -53,6 +54,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +106,7 @@ final class SimulatedServer extends SimulatedProcess {
     private Optional<ManagedServer> managed = Optional.empty();
     private Optional<ManagedProcess> managedProcess = Optional.empty();
     private boolean explicitBootstrap;
+    private boolean witness;
     private UnaryOperator<StateMachine> wrapper = UnaryOperator.identity();
     private List<String> journal = List.of();
     private @Nullable NodeRuntime node;
@@ -190,6 +193,19 @@ final class SimulatedServer extends SimulatedProcess {
     /** Sets whether its later processes wait for an operator to bootstrap the cluster. */
     void explicitBootstrap(boolean explicit) {
         explicitBootstrap = explicit;
+    }
+
+    /** Sets whether its later processes are witnesses. Only an empty disk can change its role. */
+    void runAsWitness(boolean isWitness) {
+        witness = isWitness;
+    }
+
+    boolean isWitness() {
+        return witness;
+    }
+
+    static List<SimulatedServer> fullReplicas(List<SimulatedServer> servers) {
+        return servers.stream().filter(server -> !server.witness).toList();
     }
 
     /** The server's number, from 1. */
@@ -297,8 +313,20 @@ final class SimulatedServer extends SimulatedProcess {
         newestSnapshot = snapshot.last();
     }
 
-    /** Reads a snapshot of this running server into a single message; empty if it is deleted or corrupt. */
+    /** Reads a snapshot of this running server into a single message; empty if it is deleted or corrupt, or is a marker. */
     Optional<InstallSnapshot> snapshotFor(NodeId follower, LogPosition last) {
+        return witness
+                ? Optional.empty()
+                : read(
+                        last,
+                        (info, bytes) -> new InstallSnapshot(term(), id, follower, info, 0, SnapshotBytes.of(bytes)));
+    }
+
+    Optional<byte[]> bytesOf(LogPosition last) {
+        return read(last, (info, bytes) -> bytes.array());
+    }
+
+    private <T> Optional<T> read(LogPosition last, BiFunction<SnapshotInfo, ByteBuffer, T> reader) {
         try {
             return diskFaults()
                     .withoutFaults(() -> Objects.requireNonNull(fileStorage)
@@ -308,8 +336,7 @@ final class SimulatedServer extends SimulatedProcess {
                                     ByteBuffer bytes = ByteBuffer.allocate(
                                             (int) source.info().sizeBytes());
                                     source.read(0, bytes);
-                                    return new InstallSnapshot(
-                                            term(), id, follower, source.info(), 0, SnapshotBytes.of(bytes.flip()));
+                                    return reader.apply(source.info(), bytes.flip());
                                 }
                             }));
         } catch (StorageException e) {
@@ -371,7 +398,7 @@ final class SimulatedServer extends SimulatedProcess {
         return pausedUntilNanos() > nanos || consensusBlockedUntilNanos > nanos;
     }
 
-    /** The state machine of the current incarnation. */
+    /** The state machine of the current incarnation. A witness never uses it, so a read that a witness serves sees no data. */
     Optional<StateMachine> machine() {
         return Optional.ofNullable(machine);
     }
@@ -467,7 +494,7 @@ final class SimulatedServer extends SimulatedProcess {
             build = Optional.of(new Build(newMachine, installedBuild));
         }
         StateMachine built = build.isPresent() ? build.get() : newMachine;
-        timers = setup.plan.has(Trait.TIMED) ? setup.observer.withTimers(built) : null;
+        timers = setup.plan.has(Trait.TIMED) && !witness ? setup.observer.withTimers(built) : null;
         runningLevels = installedLevels;
         managedProcess = managed.map(ManagedServer::newProcess);
         Probe probe = setup.observer.probeOf(this, managedProcess.isPresent() ? managedProcess.get() : Probe.NONE);
@@ -496,14 +523,17 @@ final class SimulatedServer extends SimulatedProcess {
 
     private NodeParts partsOf(StateMachine newMachine, FileStorage storage) {
         NodeParts.Options options = new NodeParts.Options(
-                        /* counts= */ true, Map.of(), validatorsOf(newMachine), database.contents.takeRebuildRequest())
+                        /* counts= */ true,
+                        Map.of(),
+                        witness ? List.of() : validatorsOf(newMachine),
+                        database.contents.takeRebuildRequest() && !witness)
                 .withExplicitBootstrap(explicitBootstrap);
         boolean hasPolicy = !runningLevels.equals(SupportedLevels.BASELINE); // the first release lacks it
         return new NodeParts(
                 "simulated",
                 id,
                 initialMembership,
-                wrapper.apply(adapt(timers == null ? withJournal(newMachine) : timers)),
+                witness ? new NoApplication() : wrapper.apply(adapt(timers == null ? withJournal(newMachine) : timers)),
                 new ObservedStorage(storage, this, setup.observer, setup.coverage),
                 setup.informedStores.watch(
                         managedProcess.isPresent() ? managedProcess.get().transport : setup.network.transport()),

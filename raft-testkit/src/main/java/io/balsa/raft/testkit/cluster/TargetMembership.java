@@ -17,10 +17,12 @@ final class TargetMembership {
     private final SortedMap<NodeId, Member> members = new TreeMap<>();
     private final SortedSet<NodeId> voters = new TreeSet<>();
     private final SortedSet<NodeId> learners = new TreeSet<>();
+    private final Membership from;
     private MembershipChange change = MembershipChange.begin();
 
     /** Starts from the current membership, with no change. */
     TargetMembership(Membership from) {
+        this.from = from;
         members.putAll(from.members());
         voters.addAll(from.voters());
         learners.addAll(from.learners());
@@ -82,6 +84,10 @@ final class TargetMembership {
             }
         }
         return this;
+    }
+
+    boolean wasMember(NodeId id) {
+        return from.contains(id);
     }
 
     Member member(NodeId id) {

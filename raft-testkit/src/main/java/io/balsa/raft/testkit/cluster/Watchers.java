@@ -55,7 +55,7 @@ final class Watchers {
     private WatchConnection connect() {
         SimulatedServer home = pick();
         Supplier<SimulatedServer> route =
-                draws.chance(0.3) ? this::pick : () -> reachable.contains(home) ? home : pick();
+                draws.chance(0.3) ? this::pick : () -> reachable.contains(home) && !home.isWitness() ? home : pick();
         WatchConnection connection = new WatchConnection(run, registers, route);
         connections.add(connection);
         return connection;

@@ -19,6 +19,7 @@ public final class Coverage {
     private final Tally<HostCounter> hostCounts = new Tally<>(HostCounter.values());
     private final Tally<PolicyCounter> policyCounts = new Tally<>(PolicyCounter.values());
     private final Tally<OversizeCounter> oversizeCounts = new Tally<>(OversizeCounter.values());
+    private final Tally<WitnessCounter> witnessCounts = new Tally<>(WitnessCounter.values());
 
     public Coverage() {}
 
@@ -54,6 +55,11 @@ public final class Coverage {
         oversizeCounts.add(counter, 1);
     }
 
+    /** Counts one occurrence in a run with a witness. */
+    public void count(WitnessCounter counter) {
+        witnessCounts.add(counter, 1);
+    }
+
     /** Counts one occurrence of a mark. */
     public void see(Mark mark) {
         marks.add(mark, 1);
@@ -80,12 +86,16 @@ public final class Coverage {
         return of(HostCounter.RUNS) > 0 && counter.isRareOnHosts() ? 0 : counter.floorFor(of(OversizeCounter.RUNS));
     }
 
+    public long of(WitnessCounter counter) {
+        return witnessCounts.of(counter);
+    }
+
     public long of(PolicyCounter counter) {
         return policyCounts.of(counter);
     }
 
     /**
-     * Runs of hosts and of self-managed clusters have their own floors, which replace those of {@link Counter}. Returns each of these
+     * Runs of hosts, of self-managed clusters and with a witness have their own floors, which replace those of {@link Counter}. Returns each of these
      * floors with its count, or nothing for other runs.
      */
     public Map<Floor, Long> ownFloors() {
@@ -94,6 +104,8 @@ public final class Coverage {
             Stream.of(HostCounter.values()).forEach(counter -> floors.put(counter, of(counter)));
         } else if (of(PolicyCounter.RUNS) > 0) {
             Stream.of(PolicyCounter.values()).forEach(counter -> floors.put(counter, of(counter)));
+        } else if (of(WitnessCounter.RUNS) > 0) {
+            Stream.of(WitnessCounter.values()).forEach(counter -> floors.put(counter, of(counter)));
         }
         return floors;
     }
@@ -105,6 +117,7 @@ public final class Coverage {
         hostCounts.addAll(other.hostCounts);
         oversizeCounts.addAll(other.oversizeCounts);
         policyCounts.addAll(other.policyCounts);
+        witnessCounts.addAll(other.witnessCounts);
     }
 
     /** All non-zero counters, in one line. */

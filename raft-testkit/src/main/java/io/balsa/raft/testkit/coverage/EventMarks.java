@@ -186,7 +186,7 @@ final class EventMarks implements Input.Handler, Notice.Handler {
 
     @Override
     public void onFromHost(Input.FromHost input) {
-        if (!(input instanceof Input.SpaceNeeded)) {
+        if (!(input instanceof Input.SpaceNeeded || input instanceof Input.FloorReached)) {
             throw new AssertionError("a standalone node got " + input);
         }
     }

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.coverage;
 
-/** An event that a sweep of hosts or of self-managed clusters must reach often enough. */
+/** An event that a sweep of a special kind, such as one of hosts, must reach often enough. */
 public interface Floor {
 
     /** The label in reports. */

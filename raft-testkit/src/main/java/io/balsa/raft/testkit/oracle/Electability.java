@@ -40,6 +40,9 @@ final class Electability {
     /** A voter whose removal is uncommitted may hold the only copy of that entry, so it still campaigns (section 4.2.2). */
     private static boolean mayCampaign(ServerView candidate, long commitIndex) {
         StoreView store = candidate.store();
+        if (store.isWitness && store.last() == 0) {
+            return false;
+        }
         LoggedMemberships.Entry latest = store.log.memberships().asOf(store.last());
         if (latest.membership().isVoter(candidate.id)) {
             return !candidate.isMarked || store.last() == 0 || store.log.storeOf(candidate.id) != 0;

@@ -157,7 +157,7 @@ final class ElectionEligibility {
                 && (!isDiskFull || isOnlyVoter(core))
                 && !isRemoved
                 && !isVotingSlowly()
-                && !(view.awaitsBootstrap && core.lastIndex() == 0)
+                && !((view.awaitsBootstrap || view.store().isWitness) && core.lastIndex() == 0)
                 && !isBoundSince(latestContactNanos);
     }
 

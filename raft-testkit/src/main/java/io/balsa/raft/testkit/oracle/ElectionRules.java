@@ -114,7 +114,7 @@ final class ElectionRules {
 
     /**
      * A follower's timer runs for at most twice the election timeout, plus one timeout for each higher election
-     * priority among the voters.
+     * priority among the voters, and one on a witness.
      */
     @SuppressWarnings("ReferenceEquality") // a cache miss only costs a recomputation
     private long maxWaitNanos(RaftCore core) {
@@ -122,7 +122,7 @@ final class ElectionRules {
             rankedMembership = core.membership();
             prioritiesAbove = rankedMembership.prioritiesAbove(self, MAX_EXTRA_TIMEOUTS);
         }
-        return limits.timeoutNanos() * (2 + prioritiesAbove);
+        return limits.timeoutNanos() * (2 + prioritiesAbove + (view.store().isWitness ? 1 : 0));
     }
 
     private void receive(RaftCore core, Message message) {

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Checks a cluster's safety after every action of a server. Invariants are named as in {@code docs/internals/invariants.md}: S
@@ -55,8 +56,11 @@ public final class SafetyOracle implements ServerEvents {
     private final ReadIndexRules reads;
     private final SessionRules sessions = new SessionRules();
     private final TimeRules time;
+    private final CopyRules copies;
     private final Freshness freshness = new Freshness();
     private final Set<Transfer> transfers = new HashSet<>(); // never iterated
+
+    private boolean hasWitnesses;
 
     /** A leadership transfer to this server. */
     private record Transfer(long term, NodeId target) {}
@@ -79,6 +83,7 @@ public final class SafetyOracle implements ServerEvents {
         commits = new CommitRules(committedLog, termLeaders, fullCheck);
         reads = new ReadIndexRules(committedLog);
         time = new TimeRules(committedLog);
+        copies = new CopyRules(committedLog, this::view);
     }
 
     /**
@@ -165,6 +170,34 @@ public final class SafetyOracle implements ServerEvents {
         initialMembership.members().keySet().forEach(id -> view(id).awaitsBootstrap = true);
     }
 
+    // --- witnesses ---
+
+    /** Sets whether the server's next new store belongs to a witness. */
+    public void expectRole(NodeId id, boolean isWitness) {
+        ServerView view = view(id);
+        hasWitnesses |= isWitness;
+        view.isWitness = isWitness;
+        if (!view.hasStarted) {
+            view.store().isWitness = isWitness;
+        }
+    }
+
+    /** The voters whose stores belong to witnesses. Of a joint membership, only the incoming voters count. */
+    public List<NodeId> witnessesOf(Membership membership) {
+        return copies.witnessesOf(membership);
+    }
+
+    /** The last index that this server has dropped from its log. */
+    public long droppedIndex(NodeId id) {
+        return view(id).store().droppedIndex();
+    }
+
+    /** Whether these servers have a state and every later entry. By X1, a quorum lacks them only after a loss of data. */
+    @Override
+    public boolean canSupply(Predicate<NodeId> included) {
+        return !hasWitnesses || copies.canSupply(included);
+    }
+
     // --- server lifecycle ---
 
     /**
@@ -180,6 +213,9 @@ public final class SafetyOracle implements ServerEvents {
         boolean hadStarted = view.hasStarted;
         view.initialMembership = InitialStores.initialMembershipOf(stored);
         view.isMarked = StoreMark.read(stored).marked();
+        if (hadStarted && before.id != stored.identity().storeId()) {
+            copies.onLoss(before);
+        }
         new StartRules(view, committedLog, knownEntries, stored, entries).start();
         view.acknowledged.onStart();
         adoptLatestMembership(view);
@@ -196,6 +232,7 @@ public final class SafetyOracle implements ServerEvents {
     @Override
     public void onCorrupted(NodeId id) {
         view(id).isCorrupted = true;
+        copies.onLoss(view(id).store());
     }
 
     /**
@@ -204,6 +241,7 @@ public final class SafetyOracle implements ServerEvents {
      */
     public void onRolledBack(NodeId id) {
         view(id).isRolledBack = true;
+        copies.onLoss(view(id).store());
     }
 
     /** Whether a rolled-back server has neither stored the start of a repair nor caught up. */
@@ -283,6 +321,9 @@ public final class SafetyOracle implements ServerEvents {
             transfers.add(new Transfer(core.currentTerm(), id)); // the operator's election carries the transfer flag
         }
         onStep(id, input);
+        if (input instanceof Input.FloorReached floor && !view.store().isWitness) {
+            copies.onFloor(view, floor.index());
+        }
         view.effects.onStep(core, input);
         view.commitRecords.onStep(input);
         view.losses.onStep(input);
@@ -316,7 +357,11 @@ public final class SafetyOracle implements ServerEvents {
             view.elections.get().onReady(ready);
             view.reads.orElseThrow().onReady(core, ready);
         }
+        boolean ledBefore = view.leads(ready.term());
         onReady(id, CoreState.of(core), ready);
+        if (hasWitnesses) {
+            copies.onReady(view, ready, ledBefore);
+        }
         view.effects.checkLastStep(core);
         view.commitRecords.onReady(core, ready);
         view.losses.onReady(core, ready);

@@ -11,6 +11,7 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Receives what the servers of a run do. {@link SafetyOracle} checks these events, and describes each. */
 public interface ServerEvents {
@@ -34,6 +35,11 @@ public interface ServerEvents {
     /** The run asks this before it destroys more data. */
     default boolean isUnderRepair(NodeId id) {
         return false;
+    }
+
+    /** The run asks this before it destroys more data, or relies on these servers alone. */
+    default boolean canSupply(Predicate<NodeId> included) {
+        return true;
     }
 
     default void onCommitRecordRead(NodeId id, CommitRecord record) {}

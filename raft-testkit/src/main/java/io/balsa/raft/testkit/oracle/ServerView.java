@@ -81,6 +81,7 @@ final class ServerView {
     RaftRole role = RaftRole.FOLLOWER;
     boolean isUp;
     boolean hasStarted;
+    boolean isWitness; // the role of its next new store
     boolean keepsVoteWhenDeleted; // a new store inherits term and vote
     boolean isRolledBack; // it will start from an earlier image of its disk
     boolean isCorrupted; // its disk has lost an unknown amount of data
@@ -266,6 +267,7 @@ final class ServerView {
         }
         LoggedMemberships.Entry initial = new LoggedMemberships.Entry(0, initialMembership);
         store = new StoreView(id, storeId, committedLog, initial);
+        store.isWitness = isWitness;
         ledTerm = 0;
         heardLeaderTerm = 0;
         campaignedTerm = 0;

@@ -38,7 +38,7 @@ final class SnapshotRules {
 
     /**
      * Checks a local snapshot that has become durable. Its index must match what the state machine had applied when it
-     * was captured (S5).
+     * was captured (S5). A witness has no state machine.
      */
     void onTaken(SnapshotInfo snapshot) {
         committedLog.requireSnapshot(snapshot, "a snapshot that " + view.id + " has taken");
@@ -47,7 +47,7 @@ final class SnapshotRules {
                 && snapshot.index() <= view.commitIndex
                 && committedLog.lastCommandUpTo(Math.max(appliedAtCapture, snapshot.index()))
                         <= Math.min(appliedAtCapture, snapshot.index());
-        if (!matchesCapture) {
+        if (view.store().isWitness ? snapshot.index() > view.commitIndex : !matchesCapture) {
             throw new Violation(
                     "S5",
                     view.id + " has taken a " + snapshot + " when it had applied " + appliedAtCapture

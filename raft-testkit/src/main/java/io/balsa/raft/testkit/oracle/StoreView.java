@@ -26,6 +26,7 @@ final class StoreView {
     final NodeId server;
     final long id;
     final LogMirror log;
+    boolean isWitness;
     private final CommittedLog committedLog;
     private final Map<Long, NodeId> votes = new HashMap<>(); // by term; never iterated
     private HardState state = HardState.INITIAL;
@@ -74,6 +75,11 @@ final class StoreView {
 
     long last() {
         return isLogKept() ? log.last() : snapshotIndex();
+    }
+
+    /** The last index that its log may no longer have. */
+    long droppedIndex() {
+        return isLogKept() ? compactableIndex : snapshotIndex();
     }
 
     long lastTerm() {

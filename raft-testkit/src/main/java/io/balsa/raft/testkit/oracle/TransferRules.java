@@ -128,7 +128,7 @@ final class TransferRules {
     private void checkPending(Pending pending, Ready ready, boolean hasRefusedCommands) {
         boolean isVoter = view.electorate().membership().voters().contains(view.id);
         boolean overdue = nowNanos - pending.nanos >= timeoutNanos;
-        if (!pending.isTargetReady && hasRefusedCommands && isVoter) {
+        if (!pending.isTargetReady && hasRefusedCommands && isVoter && !view.store().isWitness) {
             throw new Violation("L2", view.id + " refuses commands for a transfer that no follower is ready for");
         }
         if (!pending.isTargetReady && overdue) {

@@ -73,6 +73,10 @@ public record Plan(
             Fault.LOSS);
     private static final Set<ActionKind> POLICY_ACTIONS = EnumSet.of(
             ActionKind.PAUSE_POLICY, ActionKind.ADD_ABSENT_VOTER, ActionKind.EVICT, ActionKind.EVICT_AND_RESTART);
+    private static final Set<Fault> WITNESS_FAULTS =
+            EnumSet.of(Fault.CRASH, Fault.POWER_CUT, Fault.DISK_FULL, Fault.WIPE, Fault.ISOLATION);
+    private static final Set<ActionKind> WITNESS_ACTIONS =
+            EnumSet.of(ActionKind.ADD_LEARNER, ActionKind.PROMOTE, ActionKind.REPLACE, ActionKind.SEVERAL);
     private static final int TIMED_ONE_IN = 7;
     private static final int TIMED_REMAINDER = 3;
     private static final int MAX_DRIFT_PPM = 50_000;
@@ -155,6 +159,42 @@ public record Plan(
                 .with(timing)
                 .withTraits(traits)
                 .withViews(0);
+    }
+
+    /**
+     * The options of this seed's cluster with a witness: those of {@link #of} with three or five voters, and with more of the faults and
+     * changes that move a witness's floor. The run draws which servers are witnesses. An overload needs equal nodes, so it is left out.
+     */
+    public static Plan withWitness(long seed) {
+        Plan plain = of(seed);
+        Draws draws = Draws.stream(seed, "with a witness");
+        Set<Trait> traits = new TreeSet<>(plain.traits);
+        traits.remove(Trait.OVERLOAD);
+        traits.add(Trait.WITNESS);
+        RunTiming timing = plain.timing;
+        Plan plan = plain.withTraits(traits)
+                .with(new RunTiming(
+                        Math.min(timing.chaosNanos(), 30 * SECOND),
+                        timing.faultIntervalNanos(),
+                        timing.clients(),
+                        timing.clientPauseNanos(),
+                        timing.sessionPercent(),
+                        timing.quietTail(),
+                        timing.checksStability() && draws.chance(0.3)));
+        Plan sized = plan.with(members(
+                draws.chance(0.65) ? 3 : 5, plain.initialMembership.learners().size()));
+        if (plain.hasMildFaults()) {
+            return sized;
+        }
+        if (plain.operatorProfile.equals(OperatorProfile.NONE)) {
+            return plan.with(members(5, 0)); // as figure 3.7 needs
+        }
+        Set<Fault> faults = subset(WITNESS_FAULTS, 0.4, draws);
+        faults.addAll(plain.faults);
+        Set<ActionKind> actions = subset(WITNESS_ACTIONS, 0.5, draws);
+        actions.addAll(plain.operatorProfile.actionKinds());
+        return sized.with(faults)
+                .with(new OperatorProfile(1 + draws.nextInt(3), actions, plain.operatorProfile.actionIntervalNanos()));
     }
 
     /**

@@ -33,7 +33,9 @@ public enum Trait {
     /** The limits are small, and some commands are oversized: see {@link OversizeProfile}. */
     OVERSIZED,
     /** Encoded queries run on views and on query threads, and some of them are slow. */
-    VIEWS;
+    VIEWS,
+    /** Some servers are witnesses: see {@link Plan#withWitness}. */
+    WITNESS;
 
     /** Whether {@link Plan#of} draws this trait together with the others. */
     boolean isDrawn() {
@@ -45,6 +47,7 @@ public enum Trait {
                 && this != SELF_MANAGED
                 && this != SCRIPTED
                 && this != OVERSIZED
-                && this != VIEWS;
+                && this != VIEWS
+                && this != WITNESS;
     }
 }

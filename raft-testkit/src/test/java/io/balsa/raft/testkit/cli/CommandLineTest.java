@@ -210,4 +210,14 @@ class CommandLineTest {
 
         assertThat(out.toString()).contains("--count 1 --self-managed", "silent voters replaced", "voters wanted");
     }
+
+    @Test
+    @DisplayName("runs clusters with a witness, but neither on hosts nor self-managed")
+    void runsClustersWithAWitness() {
+        assertThat(run("sweep", "--witness", "--from", "4", "--count", "1")).isZero();
+        assertThat(run("sweep", "--witness", "--hosts")).isEqualTo(2);
+        assertThat(run("sweep", "--witness", "--self-managed")).isEqualTo(2);
+
+        assertThat(out.toString()).contains("--count 1 --witness", "floors delivered");
+    }
 }
