@@ -3,15 +3,18 @@ package io.balsa.raft.testkit.mutants;
 import io.balsa.raft.testkit.cluster.ClusterRun;
 import io.balsa.raft.testkit.host.HostRun;
 import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.world.FailureCauses;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
 /**
  * Runs one seed with the classes of this class's loader. This is the only place that starts a simulation for a mutant.
- * A negative seed {@code -n} runs seed {@code n} of the multi-group simulation.
+ * A negative seed {@code -n} runs seed {@code n} of the multi-group simulation. The seeds from {@link #FIRST_WITNESS_SEED} on run with a witness.
  */
 public final class ClusterTrial implements LongFunction<String> {
+
+    static final long FIRST_WITNESS_SEED = 9_000_000_000_000_000L;
 
     public ClusterTrial() {}
 
@@ -19,13 +22,17 @@ public final class ClusterTrial implements LongFunction<String> {
     @Override
     public String apply(long seed) {
         try {
-            return (seed < 0 ? HostRun.run(-seed) : new ClusterRun(seed).run())
+            return (seed < 0 ? HostRun.run(-seed) : new ClusterRun(planOf(seed)).run())
                     .violation()
                     .map(ClusterTrial::verdict)
                     .orElse("");
         } catch (RuntimeException | Error e) {
             return verdict(e);
         }
+    }
+
+    private static Plan planOf(long seed) {
+        return seed >= FIRST_WITNESS_SEED ? Plan.withWitness(seed) : Plan.of(seed);
     }
 
     /**

@@ -92,6 +92,10 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
                     .boxed()
                     .toList();
         }
+        if (header("needs").equals(Trait.WITNESS.name())) {
+            long first = Math.max(from, ClusterTrial.FIRST_WITNESS_SEED);
+            return LongStream.range(first, first + count).boxed().toList();
+        }
         return LongStream.iterate(from, seed -> seed + 1)
                 .filter(seed -> seed == from || canBeExposedBy(seed))
                 .limit(count)
