@@ -91,9 +91,7 @@ final class LivenessPhase {
             rollout.finish(boundNanos);
             requireConvergence(() -> membersOf(supervisor.startable()), "the upgraded cluster");
         });
-        run.watchers()
-                .ifPresent(watchers ->
-                        watchers.finish(SimulatedServer.fullReplicas(membersOf(supervisor.startable())), boundNanos));
+        run.watchers().ifPresent(watchers -> watchers.finish(fullReplicas(), boundNanos));
         requireAllCompleted();
         run.checkRecovered();
         if (run.plan().has(Trait.OVERLOAD)) {
@@ -141,6 +139,10 @@ final class LivenessPhase {
             survivors.add(others.remove(draws.nextInt(others.size())));
         }
         return suffices && canElect;
+    }
+
+    private List<SimulatedServer> fullReplicas() {
+        return SimulatedServer.fullReplicas(membersOf(supervisor.startable()));
     }
 
     /** Filters these servers down to the members of the committed membership. */

@@ -4,6 +4,8 @@ package io.balsa.raft.testkit.coverage;
 public enum Reachability {
     /** The mark is reachable. */
     REACHABLE(""),
+    /** Only a sweep with a witness reaches the mark. */
+    WITH_WITNESS("only with a witness: see sweep --witness"),
     /** Only scripted tests reach the mark. */
     OUT_OF_REACH("not simulated: covered by scripted tests");
 

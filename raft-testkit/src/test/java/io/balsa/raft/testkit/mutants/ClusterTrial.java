@@ -14,7 +14,7 @@ import java.util.function.LongFunction;
  */
 public final class ClusterTrial implements LongFunction<String> {
 
-    static final long FIRST_WITNESS_SEED = 9_000_000_000_000_000L;
+    public static final long FIRST_WITNESS_SEED = 9_000_000_000_000_000L;
 
     public ClusterTrial() {}
 

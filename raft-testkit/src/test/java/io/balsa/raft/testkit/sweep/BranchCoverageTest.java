@@ -89,6 +89,12 @@ class BranchCoverageTest {
             for (long seed = from; seed < from + SEEDS; seed++) {
                 assertThat(trial.apply(seed)).as("seed %d", seed).isEmpty();
                 assertThat(trial.apply(-seed)).as("host seed %d", seed).isEmpty();
+                if (seed % 3 == 0) {
+                    long withWitness = ClusterTrial.FIRST_WITNESS_SEED + seed;
+                    assertThat(trial.apply(withWitness))
+                            .as("seed %d with a witness", withWitness)
+                            .isEmpty();
+                }
             }
         }
     }
