@@ -77,7 +77,8 @@ final class CopyRules {
             long index = store.droppedIndex();
             if (store.isWitness
                     && index > lostIndex
-                    && Quorums.isQuorum(membership, voter -> lacks(membership, voter, index))) {
+                    && Quorums.isQuorum(
+                            membership, voter -> lacks(membership, voter, index, committedLog.hashAt(index)))) {
                 throw new Violation(
                         "X1",
                         "the witness " + id + " has dropped entry " + index + ", which a quorum of " + membership
@@ -86,13 +87,19 @@ final class CopyRules {
         }
     }
 
-    /** A leader lets a witness drop the entries up to this index.  */
-    void onFloor(ServerView leader, long index) {
+    /**
+     * A leader lets a witness drop the entries up to this index.
+     *
+     * @param commitIndex the leader's, which may have risen since its last Ready; the next Ready checks it (S7)
+     */
+    void onFloor(ServerView leader, long index, long commitIndex) {
+        if (index > commitIndex || index > leader.log.last()) {
+            throw new Violation("X5", leader.id + " grants the floor " + index + ", which is not committed");
+        }
         Membership membership = leader.electorate().membership();
         for (NodeId id : votersOf(membership).toList()) {
-            StoreView store = storeOf(membership, id);
-            if (index > committedLog.size()
-                    || (!store.isWitness && index > lostIndex && lacks(membership, id, index))) {
+            boolean counts = !storeOf(membership, id).isWitness && index > lostIndex;
+            if (counts && lacks(membership, id, index, leader.log.hashAt(index))) {
                 throw new Violation("X5", leader.id + " grants the floor " + index + ", which " + id + " lacks");
             }
         }
@@ -120,11 +127,10 @@ final class CopyRules {
     }
 
     /** Whether this voter cannot supply the entry, although it still has the disk that the membership names. */
-    private boolean lacks(Membership membership, NodeId id, long index) {
+    private boolean lacks(Membership membership, NodeId id, long index, long hash) {
         StoreView store = storeOf(membership, id);
         return store.equals(views.apply(id).store())
-                && (!store.holds(index, committedLog.hashAt(index))
-                        || (store.isWitness && store.droppedIndex() >= index));
+                && (!store.holds(index, hash) || (store.isWitness && store.droppedIndex() >= index));
     }
 
     private Membership committed() {

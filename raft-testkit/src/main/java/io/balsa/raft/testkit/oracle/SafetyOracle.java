@@ -322,7 +322,7 @@ public final class SafetyOracle implements ServerEvents {
         }
         onStep(id, input);
         if (input instanceof Input.FloorReached floor && !view.store().isWitness) {
-            copies.onFloor(view, floor.index());
+            copies.onFloor(view, floor.index(), core.commitIndex());
         }
         view.effects.onStep(core, input);
         view.commitRecords.onStep(input);

@@ -106,6 +106,13 @@ class WitnessTest {
 
     @Tag("long")
     @Test
+    @DisplayName("may get a floor in the cycle that commits it")
+    void grantsAFloorBeforeTheReady() {
+        assertThat(run(1_000_049_911_559_114L).violation()).isEmpty();
+    }
+
+    @Tag("long")
+    @Test
     @DisplayName("repeats a seed's run")
     void isDeterministic() {
         assertThat(run(6).hash()).isEqualTo(run(6).hash());
