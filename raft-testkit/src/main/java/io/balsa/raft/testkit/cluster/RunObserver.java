@@ -454,7 +454,9 @@ final class RunObserver implements SimulatedNetwork.Watcher {
 
         @Override
         public void onAllApplied(EntryRun run, long first, long last) {
-            server.database().beforeCompletingFutures();
+            if (!server.isWitness()) { // a converted server keeps the connection of its last process with a database
+                server.database().beforeCompletingFutures();
+            }
             readers.ifPresent(own -> own.onApplied(server));
         }
 

@@ -323,7 +323,11 @@ final class SimulatedServer extends SimulatedProcess {
     }
 
     Optional<byte[]> bytesOf(LogPosition last) {
-        return read(last, (info, bytes) -> bytes.array());
+        return read(last, (info, bytes) -> {
+            byte[] copy = new byte[bytes.remaining()];
+            bytes.get(copy);
+            return copy;
+        });
     }
 
     private <T> Optional<T> read(LogPosition last, BiFunction<SnapshotInfo, ByteBuffer, T> reader) {
