@@ -101,7 +101,7 @@ final class Deployments {
                 .toList();
         // Only a quorum's hashes are compared, and a witness has none.
         Predicate<NodeId> hasHash =
-                id -> !run.servers().get((int) id.value() - 1).isWitness();
+                id -> members.stream().anyMatch(server -> server.id().equals(id));
         if (members.size() < 2 || !Quorums.isQuorum(run.tracker().committed(), hasHash)) {
             return;
         }
