@@ -110,7 +110,7 @@ public final class RaftConfig {
      * How long a command may wait to be appended. Commands wait while the leader's state machine is busy with earlier ones. A command
      * that cannot start in time is refused as {@link ProposalRefusedException.Reason#OVERLOADED}, so that the others still meet their
      * deadlines. Set it to about a third of your callers' timeout. It also limits the wait on a follower that forwards commands, and
-     * in a {@link RaftSession} that has seen harm. Default zero, which lets commands wait without a time limit; at most a day.
+     * in a {@link RaftSession} that is overloaded. Default zero, which lets commands wait without a time limit; at most a day.
      */
     public Duration maxQueueDelay() {
         return set.maxQueueDelay;

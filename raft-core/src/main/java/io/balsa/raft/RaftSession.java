@@ -38,7 +38,7 @@ import java.util.function.Supplier;
  * share a quarter of the heap for their queues; beyond that, each session keeps a small share. And a command is <i>late</i> once it has
  * waited for {@link RaftConfig#maxQueueDelay}, if that is set.
  *
- * <p><b>Late commands.</b> Late commands keep waiting, so that an import or a failover fails no command, until the session sees harm:
+ * <p><b>Late commands.</b> Late commands keep waiting, so that an import or a failover fails no command, until the session is overloaded:
  *
  * <ul>
  *   <li>a caller gives up on a late command, by completing its future in any way, such as {@code cancel} or {@code orTimeout}. A timed

@@ -200,6 +200,8 @@ class WitnessTest {
         assertRefused(
                 cluster.ended(cluster.stepped.propose(leader, "refused")), ProposalRefusedException.Reason.DISK_FULL);
         assertThat(cluster.problems(WITNESS, Kind.DISK_FULL)).hasSize(1);
+        assertThat(cluster.problems(leader, Kind.PEER_LAGS))
+                .anyMatch(sentence -> sentence.startsWith("node 3 is a witness with little disk space"));
         assertThat(cluster.ended(cluster.node(leader).read(ReadPolicy.LINEARIZABLE, () -> 1)))
                 .isCompletedWithValue(1);
         assertThat(cluster.ended(cluster.node(leader).membership().demote(follower)))

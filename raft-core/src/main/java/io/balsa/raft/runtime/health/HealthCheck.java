@@ -12,6 +12,7 @@ import io.balsa.raft.core.Readiness;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Oversize;
+import io.balsa.raft.witness.WitnessStores;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,7 +176,10 @@ public final class HealthCheck {
 
     private void checkDisk(PeerProgress follower) {
         if (follower.readiness() == Readiness.DISK_FULL && follower.silentNanos() < watchdog.thresholdNanos()) {
-            report(Kind.PEER_LAGS, "node " + follower.id().value() + " stores no commands, because its disk is full");
+            String state = WitnessStores.isWitness(follower.storeId())
+                    ? " is a witness with little disk space, so commands are refused whenever a quorum needs it"
+                    : " stores no commands, because its disk is full";
+            report(Kind.PEER_LAGS, "node " + follower.id().value() + state);
         }
     }
 
