@@ -13,6 +13,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.message.WitnessFloor;
 import io.balsa.raft.transport.Frame;
 import java.time.Duration;
 import java.util.List;
@@ -83,6 +84,57 @@ class WitnessMembershipTest {
 
         assertThat(cluster.ended(admin().replace(3, NEW, "local:4"))).isCompleted();
         assertThat(cluster.voters()).containsExactly(1L, 2L, NEW);
+    }
+
+    @Test
+    void whileAReplicaIsDownOnlyAFullVoterReplacesTheWitness() {
+        start(3, 3);
+        cluster.stepped.stop(3 - leader);
+        cluster.write(30);
+        startNewWitness();
+        cluster.stepped.start(5);
+
+        var byWitness = cluster.ended(admin().replace(3, NEW, "local:4"));
+        var byFullVoter = cluster.ended(admin().replace(3, 5, "local:5"));
+
+        assertRefused(byWitness, ChangeRefusal.CATCH_UP_TIMED_OUT);
+        assertThat(byFullVoter).isCompleted();
+        assertThat(cluster.voters()).containsExactly(1L, 2L, 5L);
+    }
+
+    @Test
+    void aReplacedWitnessReportsNoHeldLog() {
+        start(3, 3);
+        cluster.stepped.loses = WitnessFloor.class::isInstance;
+        cluster.advance(20);
+        List<String> before = cluster.problems(3, Kind.WITNESS);
+        cluster.stepped.start(NEW);
+
+        var replaced = cluster.ended(admin().replace(3, NEW, "local:4"));
+        cluster.advance(1);
+
+        assertThat(before).hasSize(1);
+        assertThat(replaced).isCompleted();
+        assertThat(cluster.problems(3, Kind.NO_MEMBER)).hasSize(1);
+        assertThat(cluster.problems(3, Kind.WITNESS)).isEmpty();
+    }
+
+    @Test
+    void aDeadReplicaIsReplacedWhileTheWitnessIsNearlyFull() {
+        start(3, 3);
+        cluster.stepped.stop(3 - leader);
+        cluster.write(30);
+        cluster.witnessFreeBytes = 1 << 20;
+        cluster.advance(12);
+        cluster.stepped.start(NEW);
+
+        var replaced = cluster.ended(admin().replace(3 - leader, NEW, "local:4"));
+        cluster.advance(4);
+        cluster.write(1);
+
+        assertThat(replaced).isCompleted();
+        assertThat(cluster.firstLogIndex(3)).isGreaterThan(60);
+        cluster.assertHasEveryWrite(NEW);
     }
 
     @Test

@@ -85,7 +85,8 @@ public final class LogKeeper implements Duty, MessageFilter {
             sender.sendNodeMessage(
                     new WitnessFloor(core.currentTerm(), core.self(), leader.get(), WitnessFloor.QUESTION));
         }
-        if (floorIndex >= awaitedIndex || leader.isEmpty()) {
+        // A removed witness gets no more floors, but no more entries either.
+        if (floorIndex >= awaitedIndex || leader.isEmpty() || !core.membership().contains(core.self())) {
             awaitedIndex = core.commitIndex();
             awaitedSinceNanos = nowNanos;
         }
