@@ -101,7 +101,9 @@ class WitnessToolsTest {
         online("backup", directory.resolve("e"), "--all-groups").succeeded();
         online("backup", directory.resolve("f"), "--all-groups", "--local").succeeded();
         assertThat(online("upgrade", "--application", 2).succeeded().out()).contains("application level 2");
-        assertThat(online("features").succeeded().out()).contains("node 1 supports");
+        assertThat(online("features").succeeded().out())
+                .containsPattern("node 1 supports .* application levels 1 and above")
+                .containsPattern("node 2 supports .* application levels 1 to 2");
         assertThat(online("transfer", 1).exitedWith(ExitCode.FAILED).err()).contains("witness");
         assertThat(online("transfer").succeeded().out()).containsPattern("node [23] leads");
     }

@@ -354,9 +354,10 @@ public final class AdminCommands {
                 lines.add("history: " + answer.path("historyId").asString());
             }
             for (JsonNode member : answer.path("supported")) {
+                JsonNode highest = member.path("maxApplication");
                 lines.add("node " + member.path("id") + " supports library levels up to " + member.path("maxLibrary")
-                        + " and application levels " + member.path("minApplication") + " to "
-                        + member.path("maxApplication"));
+                        + " and application levels " + member.path("minApplication")
+                        + (highest.asInt(0) == Integer.MAX_VALUE ? " and above" : " to " + highest));
             }
             for (JsonNode id : answer.path("silent")) {
                 lines.add("node " + id + " did not report: it is unreachable or runs an older release");

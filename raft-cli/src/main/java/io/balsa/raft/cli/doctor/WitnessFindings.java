@@ -5,6 +5,7 @@ import io.balsa.raft.cli.doctor.Doctor.Finding;
 import io.balsa.raft.cli.host.GroupView;
 import io.balsa.raft.cli.host.Replica;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -26,7 +27,19 @@ record WitnessFindings(GroupFindings groups) {
                         Finding.UNHEALTHY,
                         "WITNESS",
                         witness -> !witness.isWorking() && !witness.hasVoter(witness.host()),
-                        "a group has at most one witness"));
+                        "a group has at most one witness"))
+                .or(() -> groups.first(Finding.UNHEALTHY, WitnessFindings::onlyWitnesses));
+    }
+
+    /** A witness never bootstraps, so such a new cluster would wait for an election for ever. */
+    private static Optional<String> onlyWitnesses(GroupView group) {
+        List<Long> voters = group.current().voters();
+        if (voters.isEmpty() || !group.holders().isEmpty() || !voters.stream().allMatch(group::isWitness)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "the voters " + voters + " all run as witnesses, so none can start the cluster; a group has at"
+                        + " most one witness, so restart the others as full replicas with empty directories");
     }
 
     private Optional<Diagnosis> own(Finding finding, String kind, Predicate<Replica> wanted, String advice) {

@@ -72,6 +72,19 @@ class WitnessFindingsTest {
                 .doesNotContain("force-membership");
     }
 
+    @Test
+    void saysThatANewClusterOfWitnessesCannotStart() {
+        ObjectNode second = report(3, 3, 2, 0).put("witness", true);
+        ObjectNode third = report(3, 3, 3, 0);
+
+        Diagnosis withAReplica = diagnose(report(3, 3, 1, 0), second, third);
+        Diagnosis without = diagnose(report(3, 3, 1, 0), second, third.put("witness", true));
+
+        assertThat(withAReplica.finding()).isEqualTo(Finding.ELECTION);
+        assertThat(without.finding()).isEqualTo(Finding.UNHEALTHY);
+        assertThat(without.sentence()).startsWith("the voters [1, 2, 3] all run as witnesses");
+    }
+
     private static ObjectNode contradicted(ObjectNode report) {
         report.putArray("problems").addObject().put("kind", "CONTRADICTED").put("sentence", "contradicted");
         return report;
