@@ -45,9 +45,14 @@ final class WitnessRules {
         if (id.equals(core.self())) {
             return core.isWitness();
         }
+        return WitnessStores.isWitness(knownStore(id));
+    }
+
+    /** A follower's store; 0 if the log names none and the follower has not replied. */
+    private long knownStore(NodeId id) {
         long recorded = log.storeOf(id);
         Progress follower = leader.follower(id);
-        return WitnessStores.isWitness(recorded != 0 || follower == null ? recorded : follower.storeId());
+        return recorded != 0 || follower == null ? recorded : follower.storeId();
     }
 
     boolean hasWitness(Membership membership) {
@@ -150,6 +155,10 @@ final class WitnessRules {
     boolean keepsCopies(Membership target) {
         if (!hasWitness(target) || target.voters().equals(log.membership().voters())) {
             return true;
+        }
+        boolean addsWitness = !log.membership().voters().containsAll(witnessesOf(target));
+        if (addsWitness && target.voters().stream().anyMatch(id -> !id.equals(core.self()) && knownStore(id) == 0)) {
+            return false; // a voter that has never replied may be a witness too
         }
         long committed = log.commitIndex();
         long dropped =

@@ -3,8 +3,10 @@ package io.balsa.raft.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.coverage.WitnessCounter;
@@ -92,6 +94,23 @@ class WitnessTest {
 
         script.write("served", 1);
         assertThat(script.get(1).node().status().membership().learners()).containsExactly(NodeId.of(absent));
+    }
+
+    @Test
+    @DisplayName("promotes no witness while a voter that has never replied may be one too")
+    void awaitsUnknownVoters() {
+        ScriptedRun script = ScriptedRun.unchecked(1, config -> {});
+        script.server(4).runAsWitness(true);
+        for (int id : List.of(1, 2, 4)) {
+            script.start(script.newStore(id, List.of(1, 2, 3)), SupportedLevels.DEFAULT);
+        }
+        script.write("first", 1, 2);
+        RaftNode leader = script.awaitLeader(1, 2).node();
+
+        MembershipChange addition = MembershipChange.begin().addVoter(Plan.member(4));
+        script.awaitDone(leader.membership().change(addition));
+
+        assertThat(leader.status().membership().learners()).containsExactly(NodeId.of(4));
     }
 
     @Tag("long")
