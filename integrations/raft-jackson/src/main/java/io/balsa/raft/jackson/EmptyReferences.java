@@ -3,7 +3,6 @@ package io.balsa.raft.jackson;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ChangeScope;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -126,7 +125,8 @@ final class EmptyReferences extends JacksonModule implements Deserializers {
 
         @Override
         public @Nullable Object getAbsentValue(DeserializationContext context) {
-            boolean isActive = isForCaller(context) || ChangeScope.isActiveForThread(LibraryFeature.EMPTY_REFERENCES);
+            boolean isActive =
+                    isForCaller(context) || LibraryFeature.EMPTY_REFERENCES.isActiveAt(ApplyScope.stateLevel());
             if (!isActive || asksForNull(context)) {
                 return _delegatee.getAbsentValue(context);
             }

@@ -56,7 +56,6 @@ final class MissingDocumentTest {
             rows.put(1L, command.body().filter(JsonNode::isNumber).isPresent() ? command : NONE);
             see("row", row());
             see("helper", onNewThread(this::row));
-            see("helper's codec", onNewThread(Store::decodeNone));
             return NONE;
         }
 
@@ -114,13 +113,7 @@ final class MissingDocumentTest {
                 .as("without the third member")
                 .isEqualTo(1);
         assertThat(store.seen)
-                .containsOnly(
-                        "check present",
-                        "command present",
-                        "row present",
-                        "helper present",
-                        "helper's codec present",
-                        "query present");
+                .containsOnly("check present", "command present", "row present", "helper present", "query present");
 
         nodes.start(nodes.builder(3, 3).stateMachine(new Store()));
         await().ignoreExceptions()
@@ -132,14 +125,7 @@ final class MissingDocumentTest {
 
         assertThat(get(client.propose(NONE))).isEqualTo(NONE);
         assertThat(get(client.read(""))).isEqualTo(NONE);
-        assertThat(store.seen)
-                .containsOnly(
-                        "check empty",
-                        "command empty",
-                        "row empty",
-                        "helper empty",
-                        "helper's codec empty",
-                        "query empty");
+        assertThat(store.seen).containsOnly("check empty", "command empty", "row empty", "helper empty", "query empty");
     }
 
     @Test

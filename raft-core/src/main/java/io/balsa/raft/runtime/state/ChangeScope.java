@@ -4,14 +4,10 @@ import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.Levels;
 import io.balsa.raft.async.CommandOwners;
-import io.balsa.raft.async.ThreadLevels;
 import io.balsa.raft.level.LibraryFeature;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +29,6 @@ public final class ChangeScope {
 
     // The value is an array of objects, so that a pooled thread keeps no class of this library loaded.
     private static final ThreadLocal<@Nullable Object[]> CURRENT = ThreadLocal.withInitial(() -> new Object[1]);
-
-    // The scopes of nodes below the latest library level. Guarded by itself.
-    private static final Set<ChangeScope> BELOW_LATEST = Collections.newSetFromMap(new WeakHashMap<>());
 
     private static final int MAX_REUSED_STEPS = 10; // the first capacity of a list
 
@@ -61,9 +54,7 @@ public final class ChangeScope {
     }
 
     static ChangeScope ofNode() {
-        ChangeScope scope = new ChangeScope(Levels.LATEST_LIBRARY);
-        scope.setLibraryLevel(Levels.BASELINE.library());
-        return scope;
+        return new ChangeScope(Levels.BASELINE.library());
     }
 
     /** The scope in which this command runs, even if a wrapper has passed the command to another thread; null if no node runs it. */
@@ -75,23 +66,6 @@ public final class ChangeScope {
         return CommandOwners.of(command) instanceof ChangeScope scope && scope.runningIndex == command.index()
                 ? scope
                 : null;
-    }
-
-    /**
-     * Whether a feature is active in the state that this thread works on. A thread that no node has started gets the level of the change
-     * that it helps, and otherwise the latest level. To find that out, it may wait for an open change below the feature's level.
-     */
-    public static boolean isActiveForThread(LibraryFeature feature) {
-        if (ThreadLevels.library() != ThreadLevels.NONE) {
-            return feature.isActiveAt(ApplyScope.stateLevel());
-        }
-        List<ChangeScope> scopes;
-        synchronized (BELOW_LATEST) {
-            scopes = List.copyOf(BELOW_LATEST);
-        }
-        return scopes.stream()
-                .filter(scope -> !feature.isActiveAt(scope.libraryLevel))
-                .noneMatch(scope -> scope.threads.includesThread(scope.threads.change()));
     }
 
     /** The scope whose change this thread is running; null if there is none. */
@@ -241,11 +215,6 @@ public final class ChangeScope {
     }
 
     void setLibraryLevel(int level) {
-        if (level != libraryLevel) {
-            synchronized (BELOW_LATEST) {
-                var unused = level < Levels.LATEST_LIBRARY ? BELOW_LATEST.add(this) : BELOW_LATEST.remove(this);
-            }
-        }
         libraryLevel = level;
     }
 
