@@ -3,6 +3,7 @@ package io.balsa.raft.testkit.cluster;
 import static io.balsa.raft.testkit.cluster.ScriptedRun.SECOND;
 
 import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Membership;
@@ -228,7 +229,10 @@ final class WitnessScenario {
         script.retryUntilDone(node -> node.membership().ensure(change), leaders);
     }
 
-    /** Waits until all three vote with their current stores, and have the whole log. */
+    /**
+     * Waits until all three vote with their current stores, and have the whole log. Like an operator, it also waits for the health to say
+     * so: the repair after a rollback ends only with the leader's reply.
+     */
     private void converge() {
         require("L3", "convergence", () -> {
             write(1, 2);
@@ -244,7 +248,8 @@ final class WitnessScenario {
         return membership.isVoter(server.id())
                 && membership.storeOf(server.id()) == server.storeId()
                 && server.durableIndex() >= script.run.oracle().committed()
-                && !script.run.oracle().isUnderRepair(server.id());
+                && !script.run.oracle().isUnderRepair(server.id())
+                && !script.get(id).node().health().has(RaftHealth.Kind.CANNOT_VOTE);
     }
 
     private void requireAcknowledged(int id) {
