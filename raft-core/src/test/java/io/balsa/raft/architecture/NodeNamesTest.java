@@ -69,12 +69,15 @@ final class NodeNamesTest {
         assertThat(otherNamesIn(List.of(source))).containsExactly("Sample.java:4", "Sample.java:5", "Sample.java:6");
     }
 
-    /** Other modules' libraries are not on this class path, so the compiler has to go on after errors. */
+    /**
+     * Other modules' libraries are not on this class path, so the compiler has to go on after errors. It stops once it has the types,
+     * because its flow analysis can crash on such code.
+     */
     private static List<String> otherNamesIn(List<Path> sources) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         List<String> places = new ArrayList<>();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, UTF_8)) {
-            List<String> options = List.of("-proc:none", "-XDshould-stop.ifError=FLOW");
+            List<String> options = List.of("-proc:none", "-XDshould-stop.ifError=ATTR");
             JavacTask task = (JavacTask) compiler.getTask(
                     null, files, diagnostic -> {}, options, null, files.getJavaFileObjectsFromPaths(sources));
             Iterable<? extends CompilationUnitTree> units = task.parse();
