@@ -220,6 +220,8 @@ class WitnessFaultsIT extends WitnessedGroup {
         writes.startLoad();
         awaitReport(WITNESS, "is nearly full", report -> report.has(Kind.DISK_FULL));
         awaitReport(leader, "reports both peers", report -> report.has(Kind.PEER_LAGS) && report.has(Kind.PEER_SILENT));
+        // Health reads the clock, but the leader acts on the silence only with its next heartbeat. A read causes one.
+        assertThat(askLeader("read LINEARIZABLE").isOk()).isTrue();
         assertThat(askLeader("propose").outcome()).isEqualTo("DISK_FULL");
         long stored = report(WITNESS).lastIndex();
         if (leaderRestarts) {
