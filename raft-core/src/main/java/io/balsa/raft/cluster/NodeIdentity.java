@@ -9,7 +9,7 @@ import java.util.Objects;
  *
  * @param cluster name of the cluster: 1 to {@value #MAX_CLUSTER_LENGTH} characters out of {@code A-Z a-z 0-9 . _ -}
  * @param node the node id
- * @param storeId chosen at random when the store was created
+ * @param storeId chosen at random when the store was created, except for a tag in the id of a {@link #witness}
  */
 public record NodeIdentity(String cluster, NodeId node, long storeId) {
 

@@ -1,8 +1,8 @@
 package io.balsa.raft.witness;
 
 /**
- * The upper half of a witness's store id is a fixed tag (ADR 205). A store therefore keeps its role for life, and whoever knows the store
- * knows the role: the node itself, a leader that has a reply, and every reader of a membership.
+ * The upper half of a witness's store id is a fixed tag (ADR 205). A store therefore never changes its role. The node itself, a
+ * leader that has the node's reply, and every reader of a membership can tell the role from the id.
  */
 public final class WitnessStores {
 
