@@ -1,6 +1,7 @@
 package io.balsa.raft.typed;
 
 import io.balsa.raft.Levels;
+import io.balsa.raft.async.ThreadLevels;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ChangeScope;
 
@@ -13,7 +14,7 @@ record NodeLevelCodec<V>(Codec<V> values, StateAccess access) implements Codec<V
     @Override
     public byte[] encode(V value) {
         int level = missingLevel();
-        return level == Levels.LATEST_LIBRARY
+        return level == ThreadLevels.NONE
                 ? values.encode(value)
                 : ApplyScope.callAtStateLevel(level, () -> values.encode(value));
     }
@@ -21,18 +22,21 @@ record NodeLevelCodec<V>(Codec<V> values, StateAccess access) implements Codec<V
     @Override
     public V decode(byte[] bytes) {
         int level = missingLevel();
-        return level == Levels.LATEST_LIBRARY
+        return level == ThreadLevels.NONE
                 ? values.decode(bytes)
                 : ApplyScope.callAtStateLevel(level, () -> values.decode(bytes));
     }
 
-    /** The level that this thread must assume; the latest if its scope is already right. */
+    /** The level that this thread must assume; none if its scope is already right. */
     private int missingLevel() {
         ChangeScope node = access.node();
-        int level = node == null ? Levels.LATEST_LIBRARY : node.libraryLevel();
-        boolean isRight = level == Levels.LATEST_LIBRARY
-                || ApplyScope.stateLevel() != Levels.LATEST_LIBRARY
+        if (node == null) {
+            return ThreadLevels.NONE;
+        }
+        int own = ThreadLevels.library();
+        boolean isRight = own == node.libraryLevel()
+                || (own != ThreadLevels.NONE && own != Levels.LATEST_LIBRARY)
                 || !ApplyScope.isBesideState();
-        return isRight ? Levels.LATEST_LIBRARY : level;
+        return isRight ? ThreadLevels.NONE : node.libraryLevel();
     }
 }

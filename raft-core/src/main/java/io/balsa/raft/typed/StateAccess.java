@@ -4,6 +4,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ChangeScope;
+import io.balsa.raft.runtime.state.ChangeThreads;
 import io.balsa.raft.runtime.state.TypedState;
 import io.balsa.raft.table.RowTree;
 import java.util.List;
@@ -19,6 +20,8 @@ final class StateAccess extends TypedState {
 
     private final TypedStateMachine<?, ?, ?, ?> machine;
     private volatile @Nullable ChangeScope joined;
+    private volatile boolean isUnwrapped; // the node has this state machine itself, and has joined it on every replica
+    private long tracedChange; // the last change whose command led to the node
     private final ViewQueries views = new ViewQueries();
     private boolean isInQuery; // on the apply thread; queries on views do not set it
     private volatile boolean warnedOfCapture;
@@ -29,6 +32,11 @@ final class StateAccess extends TypedState {
 
     @Override
     protected void join(ChangeScope scope) {
+        isUnwrapped = true;
+        joinLate(scope);
+    }
+
+    private void joinLate(ChangeScope scope) {
         joined = scope;
         scope.add(this, machine.wantsFullTrial());
     }
@@ -66,20 +74,36 @@ final class StateAccess extends TypedState {
         if (current == null) {
             return scope;
         }
-        join(current);
+        joinLate(current);
         return current;
     }
 
-    /** Whether a node runs the state machine, which may show only now that it gets this command. */
+    /**
+     * Whether the command runs in the scope of a node, which a wrapped state machine may find only now.
+     *
+     * <p>A command that a wrapper has rebuilt for another thread leads to no node. It then runs without one on every replica, even where
+     * a restore has shown the node, because the replicas would otherwise undo different writes.
+     */
     boolean hasNode(Command command) {
-        if (joinCurrent() != null) {
+        ChangeScope known = joinCurrent();
+        if (known != null && isUnwrapped) {
             return true;
         }
-        ChangeScope scope = ChangeScope.of(command);
-        if (scope != null) {
-            join(scope);
+        ChangeScope traced = ChangeScope.of(command);
+        if (traced == null) {
+            return known != null && !isFromWrapper(known.threads());
         }
-        return scope != null;
+        if (known == null) {
+            joinLate(traced);
+        }
+        tracedChange = traced.threads().change();
+        return true;
+    }
+
+    /** False if the state machine calls itself within a command, and for an unrelated thread, whose writes the node must refuse. */
+    private boolean isFromWrapper(ChangeThreads threads) {
+        long change = threads.change();
+        return change != tracedChange && threads.includesThread(change);
     }
 
     /** A node finds a wrapped state machine only in its first change, and a query may come before that. */

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime;
 
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.BatchStateMachine;
@@ -10,6 +11,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.Levels;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.message.LevelReply;
@@ -17,11 +19,15 @@ import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.StateTable;
 import io.balsa.raft.typed.TimedTypedStateMachine;
+import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -195,19 +201,83 @@ class TablesOnNodesTest {
     @ParameterizedTest
     @CsvSource({"5, new [b=2]", "6, old []"})
     void aWrapperThatAppliesOnItsOwnThreadFollowsTheLevel(int level, String contents) {
-        wrapper = machine -> command -> {
-            try {
-                return CompletableFuture.supplyAsync(() -> machine.apply(command), task -> new Thread(task).start())
-                        .join();
-            } catch (CompletionException e) {
-                throw (RuntimeException) e.getCause();
-            }
-        };
+        wrapper = machine -> command -> applyOnNewThread(machine, command);
         start(level);
 
         assertThat(propose(TablesOnNodesTest::writeAndFail)).isCompletedExceptionally();
 
         expectEverywhere(contents);
+    }
+
+    private static byte[] applyOnNewThread(Machine machine, Command command) {
+        try {
+            return CompletableFuture.supplyAsync(() -> machine.apply(command), task -> new Thread(task).start())
+                    .join();
+        } catch (CompletionException e) {
+            throw (RuntimeException) e.getCause();
+        }
+    }
+
+    /** Only its restore, which stays on the apply thread, shows the node to the state machine. */
+    private record Rebuilding(Machine machine, boolean catches) implements StateMachine {
+        @Override
+        public byte[] apply(Command command) {
+            try {
+                return applyOnNewThread(machine, new Command(command.index(), command.term(), command.buffer()));
+            } catch (CommandFailedException e) {
+                if (catches) {
+                    return new byte[0];
+                }
+                throw e;
+            }
+        }
+
+        @Override
+        public Optional<SnapshotWriter> snapshot() {
+            return machine.snapshot();
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            machine.restore(in);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, true, new [b=2]", "5, false, new [b=2]", "6, true, old [a=1]", "6, false, old [a=1]"})
+    void aCommandThatIsRebuiltForAnotherThreadFollowsTheLevelWithAndWithoutARestore(
+            int level, boolean catches, String contents) {
+        wrapper = machine -> new Rebuilding(machine, catches);
+        start(level);
+        assertThat(propose(machine -> machine.rows.put("a", 1L))).isCompleted();
+        long follower = leader % 3 + 1;
+        var taken = cluster.node(follower).snapshots().trigger();
+        cluster.settle();
+        assertThat(taken).isCompleted();
+        cluster.stop(follower);
+        cluster.start(follower);
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(propose(TablesOnNodesTest::writeAndFail).isCompletedExceptionally())
+                .isEqualTo(!catches);
+
+        expectEverywhere(contents);
+    }
+
+    @Test
+    void aWrappedStateMachineStaysWithItsNodeIfACommandCallsItAgainOrAnUnrelatedThreadDoes() {
+        wrapper = TablesOnNodesTest::wrap;
+        start(6);
+        Command write = new Command(1, 1, ByteBuffer.wrap(SteppedNode.bytes(register(m -> m.rows.put("part", 1L)))));
+
+        assertThat(propose(machine -> {
+                    applyOnNewThread(machine, write);
+                    writeAndFail(machine);
+                }))
+                .isCompletedExceptionally();
+        assertThatIllegalStateException().isThrownBy(() -> applyOnNewThread(machines.get(leader), write));
+
+        expectEverywhere("old []");
     }
 
     private void restartAll() {

@@ -3,6 +3,7 @@ package io.balsa.raft.jackson;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.runtime.state.OlderStates;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -125,8 +126,7 @@ final class EmptyReferences extends JacksonModule implements Deserializers {
 
         @Override
         public @Nullable Object getAbsentValue(DeserializationContext context) {
-            boolean isActive =
-                    isForCaller(context) || LibraryFeature.EMPTY_REFERENCES.isActiveAt(ApplyScope.stateLevel());
+            boolean isActive = isForCaller(context) || OlderStates.isActiveForThread(LibraryFeature.EMPTY_REFERENCES);
             if (!isActive || asksForNull(context)) {
                 return _delegatee.getAbsentValue(context);
             }

@@ -56,6 +56,7 @@ final class MissingDocumentTest {
             rows.put(1L, command.body().filter(JsonNode::isNumber).isPresent() ? command : NONE);
             see("row", row());
             see("helper", onNewThread(this::row));
+            see("helper's codec", onNewThread(Store::decodeNone));
             return NONE;
         }
 
@@ -108,24 +109,55 @@ final class MissingDocumentTest {
                 .as("below level 3, a command's result has the same bytes for both")
                 .contains(NullNode.getInstance());
         assertThat(get(client.read(""))).isEqualTo(NONE);
-        assertThat(onNewThread(Store::decodeNone)).as("beside the node").isEqualTo(NONE);
+        assertThat(onNewThread(Store::decodeNone).body()).as("beside the node").isPresent();
         assertThat(node.levels().orElseThrow().library())
                 .as("without the third member")
                 .isEqualTo(1);
         assertThat(store.seen)
-                .containsOnly("check present", "command present", "row present", "helper present", "query present");
+                .containsOnly(
+                        "check present",
+                        "command present",
+                        "row present",
+                        "helper present",
+                        "helper's codec present",
+                        "query present");
 
         nodes.start(nodes.builder(3, 3).stateMachine(new Store()));
         await().ignoreExceptions()
                 .until(() -> get(nodes.leader().features().activate(new Levels(6, 1)))
                                 .library()
                         >= 6);
-        get(client.read(""));
+        await().until(() -> onNewThread(Store::decodeNone).equals(NONE));
         store.seen.clear();
 
         assertThat(get(client.propose(NONE))).isEqualTo(NONE);
         assertThat(get(client.read(""))).isEqualTo(NONE);
-        assertThat(store.seen).containsOnly("check empty", "command empty", "row empty", "helper empty", "query empty");
+        assertThat(store.seen)
+                .containsOnly(
+                        "check empty",
+                        "command empty",
+                        "row empty",
+                        "helper empty",
+                        "helper's codec empty",
+                        "query empty");
+    }
+
+    @Test
+    void isEmptyInTheRowsOfALevel6NodeBesideAnOlderNodeAndEverywhereOnceThatHasStopped() throws Exception {
+        Store store = new Store();
+        var client = PROTOCOL.client(nodes.start(nodes.builder(1, 1).stateMachine(store)));
+        get(nodes.leader().barrier());
+
+        try (Nodes older = new Nodes("older")) {
+            older.start(older.builder(1, 3).stateMachine(new Store()));
+            older.start(older.builder(2, 3).stateMachine(new Store()));
+            get(PROTOCOL.client(older.leader()).propose(NONE));
+            get(client.propose(NONE));
+
+            assertThat(store.seen).contains("command empty", "helper empty").doesNotContain("helper present");
+        }
+
+        assertThat(onNewThread(Store::decodeNone)).isEqualTo(NONE);
     }
 
     @Test

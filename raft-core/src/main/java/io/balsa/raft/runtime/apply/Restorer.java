@@ -229,7 +229,7 @@ public final class Restorer {
                             group.levels().application())
                     .enter();
             ApplyScope.beginRestore();
-            library.changes().open();
+            library.changes().open(group.levels().library());
             try {
                 StateSnapshots.restore(stateMachine, content, source);
                 if (unverified) {

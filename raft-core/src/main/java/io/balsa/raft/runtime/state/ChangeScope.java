@@ -35,6 +35,7 @@ public final class ChangeScope {
     private final ChangeThreads threads = new ChangeThreads();
     private volatile int libraryLevel;
     private volatile boolean released;
+    private int listedLevel = Levels.LATEST_LIBRARY; // in OlderStates; used by the runner
 
     // Published by the change's number.
     private Writes writes = Writes.KEPT;
@@ -63,9 +64,13 @@ public final class ChangeScope {
         if (current != null) {
             return current;
         }
-        return CommandOwners.of(command) instanceof ChangeScope scope && scope.runningIndex == command.index()
+        return CommandOwners.of(command) instanceof ChangeScope scope && scope.isRunning(command.index())
                 ? scope
                 : null;
+    }
+
+    boolean isRunning(long index) {
+        return runningIndex == index && index != 0;
     }
 
     /** The scope whose change this thread is running; null if there is none. */
@@ -81,7 +86,17 @@ public final class ChangeScope {
 
     /** Runs a change of a state machine that has no node, in a scope of its own. */
     public static <T> T withoutNode(Supplier<T> call) {
-        ChangeScope scope = new ChangeScope(levelWithoutNode());
+        return inOwnScope(levelWithoutNode(), call);
+    }
+
+    /** Runs a command for which {@link #of} finds no scope. It comes from a unit test, or a wrapper has rebuilt it for another thread. */
+    public static <T> T runUntraced(Command command, Supplier<T> call) {
+        return inOwnScope(
+                OlderStates.levelOf(command).orElseGet(ChangeScope::levelWithoutNode), () -> runCommand(call));
+    }
+
+    private static <T> T inOwnScope(int libraryLevel, Supplier<T> call) {
+        ChangeScope scope = new ChangeScope(libraryLevel);
         scope.open();
         try {
             return call.get();
@@ -110,8 +125,20 @@ public final class ChangeScope {
 
     // --- the runner ---
 
-    /** Begins a change on this thread. {@link #close} must follow. */
-    public void open() {
+    /** Begins a change of a node's state at this library level, on this thread. {@link #close} must follow. */
+    public void open(int level) {
+        listAt(level);
+        open();
+    }
+
+    private void listAt(int level) {
+        if (level != listedLevel) {
+            listedLevel = level;
+            OlderStates.setLevel(this, level);
+        }
+    }
+
+    private void open() {
         @Nullable Object[] current = CURRENT.get();
         outer = current[0];
         current[0] = this;
@@ -216,11 +243,15 @@ public final class ChangeScope {
 
     void setLibraryLevel(int level) {
         libraryLevel = level;
+        listAt(Math.max(
+                level,
+                listedLevel)); // only a change lists a scope, so a new group that gets no early command is never listed
     }
 
     /** The node has stopped, so its state machine is an ordinary object again. */
     public void release() {
         released = true;
+        listAt(Levels.LATEST_LIBRARY);
     }
 
     // --- tables and adapters ---
