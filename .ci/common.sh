@@ -167,7 +167,7 @@ maven_verify() {
 # It takes one module at a time, because the tests tagged "alone" must not share the CPUs.
 run_tests() {
     rm -f {.,*,*/*}/target/failsafe-reports/failsafe-summary.xml # Failsafe would add an earlier run's failures to this one's
-    maven_verify -T 1 -Dtest.cpus=1C -Dtest.tags="$1" -Dtest.jit=4 -D{surefire,failsafe}.failIfNoSpecifiedTests=false "${@:2}"
+    maven_verify -T 1 -Dtest.jvms=1C -Dtest.tags="$1" -Dtest.jit=4 -D{surefire,failsafe}.failIfNoSpecifiedTests=false "${@:2}"
     grep -qE 'Tests run: [1-9]' target/tests.log || fail "No test matches: $*"
 }
 

@@ -12,6 +12,10 @@
   <name>Balsa core</name>
   <description>The Raft consensus core, its runtime, API and SPI</description>
 
+  <properties>
+    <test.jvms>4</test.jvms>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>

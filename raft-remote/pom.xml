@@ -13,6 +13,7 @@
   <description>Client, endpoint and admin API for any Balsa service</description>
 
   <properties>
+    <test.jvms>4</test.jvms>
     <jetty.version>12.1.15</jetty.version>
   </properties>
 

@@ -13,6 +13,10 @@
   <description>Durable log and hard state in plain files</description>
 
 
+  <properties>
+    <test.jvms>2</test.jvms>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>

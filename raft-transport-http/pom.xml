@@ -13,6 +13,10 @@
   <description>Raft messages over long-lived HTTP streams</description>
 
 
+  <properties>
+    <test.jvms>4</test.jvms>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>

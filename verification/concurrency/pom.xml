@@ -19,7 +19,7 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <test.processes>1</test.processes>
+    <unit.test.jvms>1</unit.test.jvms>
     <!-- Lincheck warns of each field of a lambda or record. -->
     <test.jvm.flags>-XX:+UseSerialGC -Dlincheck.logLevel=ERROR</test.jvm.flags>
     <!-- Lincheck would switch threads at JaCoCo's probes. -->
