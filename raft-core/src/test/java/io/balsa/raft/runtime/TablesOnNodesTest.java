@@ -265,6 +265,26 @@ class TablesOnNodesTest {
     }
 
     @Test
+    void belowLevel6ABatchThatIsAppliedOnAnotherThreadKeepsItsWrites() {
+        wrapper = machine -> new BatchStateMachine() {
+            @Override
+            public byte[] apply(Command command) {
+                return new Rebuilding(machine, /* catches= */ true).apply(command);
+            }
+
+            @Override
+            public List<byte[]> applyAll(List<Command> batch) {
+                return batch.stream().map(this::apply).toList();
+            }
+        };
+        start(5);
+
+        assertThat(propose(TablesOnNodesTest::writeAndFail)).isCompleted();
+
+        expectEverywhere("new [b=2]");
+    }
+
+    @Test
     void aWrappedStateMachineStaysWithItsNodeIfACommandCallsItAgainOrAnUnrelatedThreadDoes() {
         wrapper = TablesOnNodesTest::wrap;
         start(6);

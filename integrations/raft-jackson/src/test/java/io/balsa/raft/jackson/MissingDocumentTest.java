@@ -11,6 +11,9 @@ import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.StateTable;
 import io.balsa.raft.typed.TypedStateMachine;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +73,16 @@ final class MissingDocumentTest {
             return PROTOCOL.commands().decode(PROTOCOL.commands().encode(NONE));
         }
 
+        static Document decodeAfterAnExport() {
+            try {
+                new Store().snapshot().orElseThrow().writeTo(OutputStream.nullOutputStream());
+                new Store().captureContents().orElseThrow().writeTo(part -> OutputStream.nullOutputStream());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return decodeNone();
+        }
+
         private Document row() {
             return rows.get(1L).orElse(NONE);
         }
@@ -110,6 +123,9 @@ final class MissingDocumentTest {
                 .contains(NullNode.getInstance());
         assertThat(get(client.read(""))).isEqualTo(NONE);
         assertThat(onNewThread(Store::decodeNone).body()).as("beside the node").isPresent();
+        assertThat(onNewThread(Store::decodeAfterAnExport).body())
+                .as("on a thread that has worked for another state")
+                .isPresent();
         assertThat(node.levels().orElseThrow().library())
                 .as("without the third member")
                 .isEqualTo(1);

@@ -19,6 +19,8 @@ public final class ApplyScope {
     /** A marker in place of a library level: the thread is running the writer of a captured snapshot. */
     public static final int SNAPSHOT_WRITER = -2;
 
+    private static final ValueFormat NO_STATE = ValueFormat.STABLE.withLevel(ThreadLevels.NONE);
+
     // The values are primitive arrays, so that a pooled thread keeps no class of this library loaded.
     private static final ThreadLocal<int[]> LEVEL = ThreadLocal.withInitial(() -> new int[] {OUTSIDE, 0, 0});
     private static final ThreadLocal<long[]> TIME_INDEX = ThreadLocal.withInitial(() -> new long[1]);
@@ -32,7 +34,9 @@ public final class ApplyScope {
 
         /** Makes this the thread's scope. Returns the previous scope, which the caller must enter again afterwards. */
         public Saved enter() {
-            Saved outer = save();
+            // With the thread's own level, which may be none.
+            Saved outer = new Saved(
+                    ApplyScope.libraryLevel(), valueFormat().withLevel(ThreadLevels.library()), ThreadLevels.current());
             ApplyScope.enter(libraryLevel, format);
             ThreadLevels.set(applicationLevel);
             return outer;
@@ -127,7 +131,7 @@ public final class ApplyScope {
     }
 
     public static void leave() {
-        enter(OUTSIDE);
+        enter(OUTSIDE, NO_STATE);
     }
 
     /** This thread is about to restore a snapshot. Calls may nest, and {@link #endRestore} must follow each. */

@@ -42,6 +42,8 @@ public final class ChangeScope {
     private @Nullable Runnable onTrialStep;
     private boolean hasWritten;
     private long runningIndex; // 0 outside a node's commands
+    private long firstIndex; // of the open change's commands; 0 if it has none
+    private long lastIndex;
     private @Nullable Object outer;
 
     // Added to under this object's lock, because a command's helper threads may write different tables at once.
@@ -64,13 +66,14 @@ public final class ChangeScope {
         if (current != null) {
             return current;
         }
-        return CommandOwners.of(command) instanceof ChangeScope scope && scope.isRunning(command.index())
+        return CommandOwners.of(command) instanceof ChangeScope scope && scope.runningIndex == command.index()
                 ? scope
                 : null;
     }
 
-    boolean isRunning(long index) {
-        return runningIndex == index && index != 0;
+    /** Whether the open change applies the command at this index, alone or in a batch. */
+    boolean isApplying(long index) {
+        return firstIndex != 0 && index >= firstIndex && index <= lastIndex;
     }
 
     /** The scope whose change this thread is running; null if there is none. */
@@ -148,9 +151,16 @@ public final class ChangeScope {
     public void close() {
         keepWrites();
         runningIndex = 0;
+        firstIndex = 0;
         threads.close();
         CURRENT.get()[0] = outer;
         outer = null;
+    }
+
+    /** The open change applies the commands at these indexes. */
+    void setIndexes(long first, long last) {
+        firstIndex = first;
+        lastIndex = last;
     }
 
     /** Each command of a batch counts as a change of its own. */

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CountedCompleter;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +60,7 @@ final class HelperThreads {
             boolean helps = activity == Activity.AWAITS_WORK;
             if (!helps && mayBeInStream && pause == MAX_PAUSE_NANOS) { // late and once, because it pauses the runner
                 mayBeInStream = false;
-                helps = isInForkJoinTask(runner.getStackTrace());
+                helps = isInTask(ForkJoinTask.class, runner.getStackTrace());
             }
             if (!isOpen.getAsBoolean()) { // second, because an idle apply thread waits too
                 return Verdict.UNRELATED;
@@ -95,8 +96,8 @@ final class HelperThreads {
         return stack.length > 0 && stack[0].getClassName().equals(Object.class.getName());
     }
 
-    private static boolean isInForkJoinTask(StackTraceElement[] stack) {
-        return Arrays.stream(stack).anyMatch(frame -> frame.getClassName().equals(ForkJoinTask.class.getName()));
+    private static boolean isInTask(Class<?> type, StackTraceElement[] stack) {
+        return Arrays.stream(stack).anyMatch(frame -> frame.getClassName().equals(type.getName()));
     }
 
     /**
@@ -108,10 +109,13 @@ final class HelperThreads {
      */
     static boolean awaitWorkers(Throwable failure, @Nullable ForkJoinPool pool, LongSupplier writes) {
         ForkJoinPool workers = pool == null ? ForkJoinPool.commonPool() : pool;
+        // If a wrapper runs the whole command as a pool's task, only the class of a stream's tasks shows that there are
+        // other workers.
+        Class<?> task = ForkJoinTask.inForkJoinPool() ? CountedCompleter.class : ForkJoinTask.class;
         if (workers.isQuiescent()
                 || Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                         .limit(MAX_CAUSES)
-                        .noneMatch(cause -> isInForkJoinTask(cause.getStackTrace()))) {
+                        .noneMatch(cause -> isInTask(task, cause.getStackTrace()))) {
             return true;
         }
         long seen = writes.getAsLong();

@@ -40,7 +40,7 @@ public final class OlderStates {
     static OptionalInt levelOf(Command command) {
         synchronized (LEVELS) {
             return LEVELS.entrySet().stream()
-                    .filter(entry -> entry.getKey().isRunning(command.index()))
+                    .filter(entry -> entry.getKey().isApplying(command.index()))
                     .mapToInt(Map.Entry::getValue)
                     .findAny();
         }
