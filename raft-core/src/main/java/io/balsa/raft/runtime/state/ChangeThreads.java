@@ -21,7 +21,7 @@ public final class ChangeThreads {
     private volatile Map<Thread, Verdict> helpers = Map.of();
     private volatile @Nullable ForkJoinPool helperPool;
     private long helperWrites; // guarded by this
-    private boolean poolHasOtherWork; // it has outlasted a wait; used by the runner
+    private @Nullable ForkJoinPool busyPool; // has outlasted a wait, and was not idle since; used by the runner
 
     ChangeThreads() {}
 
@@ -50,15 +50,18 @@ public final class ChangeThreads {
         if (!helpers.isEmpty()) {
             helpers = Map.of();
         }
+        if (busyPool != null && busyPool.isQuiescent()) {
+            busyPool = null;
+        }
     }
 
     /**
      * Waits for the workers that the open change has left behind by throwing. A pool with other work makes each wait last in full, so
-     * the waits then stop for as long as the streams only read.
+     * the waits then stop for as long as that pool stays busy and the streams only read.
      */
     void awaitWorkers(Throwable failure, boolean changeHasWritten) {
-        if (!poolHasOtherWork || changeHasWritten || helperWrites() > 0) {
-            poolHasOtherWork |= !HelperThreads.awaitWorkers(failure, helperPool, this::helperWrites);
+        if (busyPool == null || changeHasWritten || helperWrites() > 0) {
+            HelperThreads.awaitWorkers(failure, helperPool, this::helperWrites).ifPresent(pool -> busyPool = pool);
         }
     }
 

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CountedCompleter;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
@@ -105,9 +106,9 @@ final class HelperThreads {
      * their pool is idle or, since the pool may have other work, until no helper has written for a while.
      *
      * @param pool null for the common pool
-     * @return false if the pool was still busy when the wait ended
+     * @return the pool, if it was still busy when the wait ended
      */
-    static boolean awaitWorkers(Throwable failure, @Nullable ForkJoinPool pool, LongSupplier writes) {
+    static Optional<ForkJoinPool> awaitWorkers(Throwable failure, @Nullable ForkJoinPool pool, LongSupplier writes) {
         ForkJoinPool workers = pool == null ? ForkJoinPool.commonPool() : pool;
         // If a wrapper runs the whole command as a pool's task, only the class of a stream's tasks shows that there are
         // other workers.
@@ -116,7 +117,7 @@ final class HelperThreads {
                 || Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                         .limit(MAX_CAUSES)
                         .noneMatch(cause -> isInTask(task, cause.getStackTrace()))) {
-            return true;
+            return Optional.empty();
         }
         long seen = writes.getAsLong();
         for (long sinceNanos = System.nanoTime(); !workers.isQuiescent(); ) {
@@ -125,9 +126,9 @@ final class HelperThreads {
                 seen = writes.getAsLong();
                 sinceNanos = System.nanoTime();
             } else if (System.nanoTime() - sinceNanos > QUIET_NANOS) {
-                return false;
+                return Optional.of(workers);
             }
         }
-        return true;
+        return Optional.empty();
     }
 }

@@ -2,9 +2,15 @@ package io.balsa.raft.runtime.state;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -15,9 +21,39 @@ final class HelperThreadsTest {
 
     @Test
     void aCommandThatRunsAsAPoolsTaskDoesNotWaitForItself() throws Exception {
-        var isIdle = CompletableFuture.supplyAsync(
+        var busyPool = CompletableFuture.supplyAsync(
                 () -> HelperThreads.awaitWorkers(new IllegalStateException(), pool, () -> 0), pool);
 
-        assertThat(isIdle.get(30, SECONDS)).isTrue();
+        assertThat(busyPool.get(30, SECONDS)).isEmpty();
+    }
+
+    @Test
+    void aFailedStreamIsAwaitedAgainOnceItsPoolHasBeenIdle() throws InterruptedException {
+        ChangeThreads threads = new ChangeThreads();
+        Throwable failure =
+                ForkJoinTask.adapt(() -> new IllegalStateException()).invoke();
+
+        for (int command = 0; command < 2; command++) {
+            await().until(ForkJoinPool.commonPool()::isQuiescent);
+            threads.open();
+            AtomicBoolean mayEnd = new AtomicBoolean();
+            CountDownLatch started = new CountDownLatch(1);
+            ForkJoinPool.commonPool().execute(() -> {
+                started.countDown();
+                while (!mayEnd.get()) {
+                    LockSupport.parkNanos(1_000_000);
+                }
+            });
+            started.await();
+            long startNanos = System.nanoTime();
+            try {
+                threads.awaitWorkers(failure, /* changeHasWritten= */ false);
+            } finally {
+                mayEnd.set(true);
+                threads.close();
+            }
+
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofMillis(200));
+        }
     }
 }
