@@ -116,7 +116,7 @@ final class CanonicalTest {
         CRC32 checksum = new CRC32();
 
         for (int seed = 0; seed < 500; seed++) {
-            checksum.update(codec.encode(new UserTypes(seed, seed).next(Sample.class)));
+            checksum.update(JacksonVersion.withOlderDigits(codec.encode(new UserTypes(seed, seed).next(Sample.class))));
         }
 
         assertThat(checksum.getValue()).isEqualTo(788535954L);

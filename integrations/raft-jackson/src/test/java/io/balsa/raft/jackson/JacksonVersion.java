@@ -1,5 +1,7 @@
 package io.balsa.raft.jackson;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import tools.jackson.databind.cfg.PackageVersion;
 
 /** What the Jackson on the class path is known to do. The soak runs these tests on the oldest and the newest version. */
@@ -14,4 +16,11 @@ final class JacksonVersion {
     static final boolean KEEPS_TYPES_OF_VIEWS = MINOR >= 3;
 
     private JacksonVersion() {}
+
+    /** Gives {@code Double.MIN_VALUE} the digits that the golden checksums were computed with (ADR 199). */
+    static byte[] withOlderDigits(byte[] json) {
+        return SHORTENS_DIGITS
+                ? new String(json, ISO_8859_1).replace("5.0E-324", "4.9E-324").getBytes(ISO_8859_1)
+                : json;
+    }
 }

@@ -95,7 +95,7 @@ final class ReleasedBytesTest {
     private static long checksum(Codec<Sample> codec) {
         CRC32 checksum = new CRC32();
         for (int seed = 0; seed < 200; seed++) {
-            checksum.update(codec.encode(new UserTypes(seed, seed).next(Sample.class)));
+            checksum.update(JacksonVersion.withOlderDigits(codec.encode(new UserTypes(seed, seed).next(Sample.class))));
         }
         return checksum.getValue();
     }

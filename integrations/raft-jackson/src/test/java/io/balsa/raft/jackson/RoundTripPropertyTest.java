@@ -59,7 +59,8 @@ final class RoundTripPropertyTest {
         CRC32 checksum = new CRC32();
 
         for (int seed = 0; seed < 500; seed++) {
-            checksum.update(PROTOCOL.results().encode(new UserTypes(seed, seed).next(Sample.class)));
+            checksum.update(JacksonVersion.withOlderDigits(
+                    PROTOCOL.results().encode(new UserTypes(seed, seed).next(Sample.class))));
         }
 
         assertThat(checksum.getValue()).isEqualTo(2996742604L);

@@ -117,9 +117,7 @@ final class StableOrderPropertyTest {
 
             assertThat(codec.encode(equal)).as("seed %d", seed).isEqualTo(stored);
             assertThat(codec.decode(stored)).as("seed %d", seed).isEqualTo(key);
-            // Some keys hold Double.MIN_VALUE, whose digits depend on Jackson's version.
-            checksum.update(
-                    new String(stored, UTF_8).replace("5.0E-324", "4.9E-324").getBytes(UTF_8));
+            checksum.update(JacksonVersion.withOlderDigits(stored));
         }
 
         assertThat(checksum.getValue()).isEqualTo(3141401442L);
