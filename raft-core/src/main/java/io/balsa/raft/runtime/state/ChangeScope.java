@@ -253,9 +253,8 @@ public final class ChangeScope {
 
     void setLibraryLevel(int level) {
         libraryLevel = level;
-        listAt(Math.max(
-                level,
-                listedLevel)); // only a change lists a scope, so a new group that gets no early command is never listed
+        // Only a change lists a scope, so a new group that gets no early command is never listed.
+        listAt(Math.max(level, listedLevel));
     }
 
     /** The node has stopped, so its state machine is an ordinary object again. */
