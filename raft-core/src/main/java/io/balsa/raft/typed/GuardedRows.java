@@ -35,6 +35,7 @@ final class GuardedRows<K extends Comparable<? super K>> {
     private long writtenIn;
     private final List<K> writtenKeys = new ArrayList<>(0);
     private boolean hasWrittenMore; // than those keys
+    private long savePoint; // to which the next two belong
     private long undoBytes; // what its steps keep in the heap
     private boolean isCaptured; // a capture undoes its further writes
 
@@ -157,13 +158,16 @@ final class GuardedRows<K extends Comparable<? super K>> {
      */
     private boolean beginWrite(ChangeScope scope, @Nullable K key) {
         long change = scope.threads().change();
+        if (!scope.equals(writer) || savePoint != scope.savePoint()) {
+            savePoint = scope.savePoint();
+            undoBytes = 0;
+            isCaptured = false;
+        }
         if (!scope.equals(writer) || writtenIn != change) {
             writer = scope;
             writtenIn = change;
             writtenKeys.clear();
             hasWrittenMore = false;
-            undoBytes = 0;
-            isCaptured = false;
         }
         if (key == null || writtenKeys.size() == MAX_WRITTEN_KEYS) {
             hasWrittenMore = true;

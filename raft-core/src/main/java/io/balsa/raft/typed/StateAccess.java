@@ -21,7 +21,7 @@ final class StateAccess extends TypedState {
     private final TypedStateMachine<?, ?, ?, ?> machine;
     private volatile @Nullable ChangeScope joined;
     private volatile boolean isUnwrapped; // the node has this state machine itself, and has joined it on every replica
-    private long tracedChange; // the last change whose command led to the node
+    private long tracedChange; // the last change in which it got a node's own command
     private final ViewQueries views = new ViewQueries();
     private boolean isInQuery; // on the apply thread; queries on views do not set it
     private volatile boolean warnedOfCapture;
@@ -79,25 +79,28 @@ final class StateAccess extends TypedState {
     }
 
     /**
-     * Whether the command runs in the scope of a node, which a wrapped state machine may find only now.
+     * The scope in which the command runs, which a wrapped state machine may find only now; null if the command needs a scope of its own.
      *
      * <p>A command that a wrapper has rebuilt for another thread leads to no node. It then runs without one on every replica, even where
      * a restore has shown the node, because the replicas would otherwise undo different writes.
      */
-    boolean hasNode(Command command) {
+    @Nullable
+    ChangeScope scopeOf(Command command) {
         ChangeScope known = joinCurrent();
         if (known != null && isUnwrapped) {
-            return true;
+            return known;
         }
         ChangeScope traced = ChangeScope.of(command);
         if (traced == null) {
-            return known != null && !isFromWrapper(known.threads());
+            return known == null || isFromWrapper(known.threads()) ? null : known;
         }
         if (known == null) {
             joinLate(traced);
         }
-        tracedChange = traced.threads().change();
-        return true;
+        if (ChangeScope.isFromNode(command)) {
+            tracedChange = traced.threads().change();
+        }
+        return traced;
     }
 
     /** False if the state machine calls itself within a command, and for an unrelated thread, whose writes the node must refuse. */

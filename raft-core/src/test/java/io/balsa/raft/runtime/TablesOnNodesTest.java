@@ -34,6 +34,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -209,6 +210,22 @@ class TablesOnNodesTest {
         expectEverywhere(contents);
     }
 
+    @Test
+    void aWrapperMaySpinWhileItsOwnThreadApplies() {
+        wrapper = machine -> command -> {
+            var result = CompletableFuture.supplyAsync(() -> machine.apply(command), task -> new Thread(task).start());
+            while (!result.isDone()) {
+                Thread.onSpinWait();
+            }
+            return result.join();
+        };
+        start(6);
+
+        assertThat(propose(machine -> machine.rows.put("a", 1L))).isCompleted();
+
+        expectEverywhere("old [a=1]");
+    }
+
     private static byte[] applyOnNewThread(Machine machine, Command command) {
         try {
             return CompletableFuture.supplyAsync(() -> machine.apply(command), task -> new Thread(task).start())
@@ -223,7 +240,7 @@ class TablesOnNodesTest {
         @Override
         public byte[] apply(Command command) {
             try {
-                return applyOnNewThread(machine, new Command(command.index(), command.term(), command.buffer()));
+                return applyOnNewThread(machine, rebuilt(command));
             } catch (CommandFailedException e) {
                 if (catches) {
                     return new byte[0];
@@ -264,12 +281,105 @@ class TablesOnNodesTest {
         expectEverywhere(contents);
     }
 
+    /** Like an executor that sometimes runs a task in its caller: the first replica applies on the calling thread, and the others do not. */
+    private byte[] applyOnEitherThread(Machine machine, Command command) {
+        try {
+            return machine.equals(machines.get(1L)) ? machine.apply(command) : applyOnNewThread(machine, command);
+        } catch (CommandFailedException e) {
+            return new byte[0];
+        }
+    }
+
+    private static Command rebuilt(Command command) {
+        return new Command(command.index(), command.term(), command.buffer());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, true, new [b=2]", "5, false, new [b=2]", "6, true, old []", "6, false, new [b=2]"})
+    void aCaughtFailureHasTheSameEffectOnEveryThread(int level, boolean rebuilds, String contents) {
+        wrapper = machine -> command -> applyOnEitherThread(machine, rebuilds ? rebuilt(command) : command);
+        start(level);
+
+        assertThat(propose(TablesOnNodesTest::writeAndFail)).isCompleted();
+
+        expectEverywhere(contents);
+    }
+
     @Test
-    void belowLevel6ABatchThatIsAppliedOnAnotherThreadKeepsItsWrites() {
+    void aCaughtFailureOfACommandThatAnOverrideRebuildsIsUndoneOnEveryThread() {
+        constructor = () -> new Machine() {
+            private boolean isInside;
+
+            @Override
+            public byte[] apply(Command command) {
+                if (isInside) {
+                    return super.apply(command);
+                }
+                isInside = true;
+                rows.put("a", 1L);
+                return applyOnEitherThread(this, rebuilt(command));
+            }
+        };
+        start(6);
+
+        assertThat(propose(TablesOnNodesTest::writeAndFail)).isCompleted();
+
+        expectEverywhere("old [a=1]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, false, 'first [a=1, c=3]'",
+        "20000, false, 'first [a=1, c=3]'", // so many writes that a capture undoes the rest
+        "1, true, old []",
+        "20000, true, old []"
+    })
+    void aCaughtFailureOfOnePartKeepsTheOthersUnlessTheWholeCommandFails(int writes, boolean fails, String contents) {
+        List<String> parts = List.of(
+                register(machine -> {
+                    IntStream.range(0, writes).forEach(i -> machine.rows.put("a", 1L));
+                    machine.note.set(new StringBuilder("first"));
+                }),
+                register(TablesOnNodesTest::writeAndFail),
+                register(machine -> machine.rows.put("c", 3L)));
+        wrapper = machine -> command -> {
+            for (String part : parts) {
+                try {
+                    machine.apply(new Command(command.index(), 1, ByteBuffer.wrap(SteppedNode.bytes(part))));
+                } catch (CommandFailedException e) {
+                    assertThat(part).isEqualTo(parts.get(1));
+                }
+            }
+            if (fails) {
+                throw new CommandFailedException(2, "refused afterwards", null);
+            }
+            return new byte[0];
+        };
+        start(6);
+
+        assertThat(propose(machine -> {}).isCompletedExceptionally()).isEqualTo(fails);
+
+        expectEverywhere(contents);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, new [b=2]", "6, old []"})
+    void aCommandThatIsRebuiltWithAnotherIndexFollowsTheLevel(int level, String contents) {
+        wrapper = machine -> command -> applyOnNewThread(machine, new Command(0, 0, command.buffer()));
+        start(level);
+
+        assertThat(propose(TablesOnNodesTest::writeAndFail)).isCompletedExceptionally();
+
+        expectEverywhere(contents);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, true, new [b=2]", "5, false, new [b=2]", "6, true, old []", "6, false, new [b=2]"})
+    void aCaughtFailureInABatchHasTheSameEffectOnEveryThread(int level, boolean rebuilds, String contents) {
         wrapper = machine -> new BatchStateMachine() {
             @Override
             public byte[] apply(Command command) {
-                return new Rebuilding(machine, /* catches= */ true).apply(command);
+                return applyOnEitherThread(machine, rebuilds ? rebuilt(command) : command);
             }
 
             @Override
@@ -277,11 +387,11 @@ class TablesOnNodesTest {
                 return batch.stream().map(this::apply).toList();
             }
         };
-        start(5);
+        start(level);
 
         assertThat(propose(TablesOnNodesTest::writeAndFail)).isCompleted();
 
-        expectEverywhere("new [b=2]");
+        expectEverywhere(contents);
     }
 
     @Test

@@ -138,10 +138,30 @@ final class RocksFailedCommandsTest {
     }
 
     @Test
+    void aWrapperThatCatchesAFailureKeepsOnlyItsOtherCalls() {
+        open();
+
+        ChangeScope.runCommand(new Command(1, 1, ByteBuffer.allocate(0)), () -> {
+            for (int call = 0; call < 100; call++) {
+                Map<Byte, Byte> before = new TreeMap<>(model);
+                fails = call % 3 == 1;
+                try {
+                    machine.apply(COMMAND);
+                } catch (CommandFailedException e) {
+                    model = before;
+                }
+            }
+            return true;
+        });
+
+        assertThat(stored()).isNotEmpty().isEqualTo(model);
+    }
+
+    @Test
     void aWrappersFailureUndoesEachOfItsCalls() {
         open();
 
-        assertThatThrownBy(() -> ChangeScope.runCommand(() -> {
+        assertThatThrownBy(() -> ChangeScope.runCommand(new Command(1, 1, ByteBuffer.allocate(0)), () -> {
                     for (int call = 0; call < 10; call++) {
                         machine.apply(COMMAND);
                     }

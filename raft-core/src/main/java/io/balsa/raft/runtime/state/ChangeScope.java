@@ -35,13 +35,13 @@ public final class ChangeScope {
     private final ChangeThreads threads = new ChangeThreads();
     private volatile int libraryLevel;
     private volatile boolean released;
-    private int listedLevel = Levels.LATEST_LIBRARY; // in OlderStates; used by the runner
+    private int listedLevel; // in OlderStates, or 0; used by the runner
 
     // Published by the change's number.
     private Writes writes = Writes.KEPT;
     private @Nullable Runnable onTrialStep;
     private boolean hasWritten;
-    private long runningIndex; // 0 outside a node's commands
+    private long savePoint;
     private long firstIndex; // of the open change's commands; 0 if it has none
     private long lastIndex;
     private @Nullable Object outer;
@@ -60,20 +60,31 @@ public final class ChangeScope {
         return new ChangeScope(Levels.BASELINE.library());
     }
 
-    /** The scope in which this command runs, even if a wrapper has passed the command to another thread; null if no node runs it. */
+    /** The scope in which this command runs, even if a wrapper has passed the command to another thread; null if none can be found. */
     public static @Nullable ChangeScope of(Command command) {
         ChangeScope current = current();
         if (current != null) {
             return current;
         }
-        return CommandOwners.of(command) instanceof ChangeScope scope && scope.runningIndex == command.index()
-                ? scope
-                : null;
+        if (!(CommandOwners.of(command) instanceof ChangeScope scope)) {
+            return null;
+        }
+        long change = scope.threads.change();
+        if (!scope.isApplying(command.index())) {
+            return null;
+        }
+        scope.threads.addHelper(change); // the command shows for whom this thread works
+        return scope;
+    }
+
+    /** Whether the open change applies any command. */
+    boolean isApplying() {
+        return firstIndex != 0;
     }
 
     /** Whether the open change applies the command at this index, alone or in a batch. */
     boolean isApplying(long index) {
-        return firstIndex != 0 && index >= firstIndex && index <= lastIndex;
+        return isApplying() && index >= firstIndex && index <= lastIndex;
     }
 
     /** The scope whose change this thread is running; null if there is none. */
@@ -92,10 +103,47 @@ public final class ChangeScope {
         return inOwnScope(levelWithoutNode(), call);
     }
 
-    /** Runs a command for which {@link #of} finds no scope. It comes from a unit test, or a wrapper has rebuilt it for another thread. */
-    public static <T> T runUntraced(Command command, Supplier<T> call) {
-        return inOwnScope(
-                OlderStates.levelOf(command).orElseGet(ChangeScope::levelWithoutNode), () -> runCommand(call));
+    /** Whether a node has made this command, and will undo it. Otherwise a state machine must use {@link #runBuilt}. */
+    public static boolean isFromNode(Command command) {
+        return CommandOwners.of(command) != null;
+    }
+
+    /**
+     * Runs a command that a unit test or a wrapper has built, and undoes its writes at once if it fails. On another thread, such a command
+     * leads to no node that could undo it later, so the apply thread must not wait for the node either (ADR 207).
+     *
+     * @param scope the scope around the call; null to open one
+     */
+    public static <T> T runBuilt(@Nullable ChangeScope scope, Command command, Supplier<T> call) {
+        if (scope != null) {
+            return scope.runPart(call);
+        }
+        int level = OlderStates.levelOf(command).orElseGet(ChangeScope::levelWithoutNode);
+        return inOwnScope(level, () -> Objects.requireNonNull(current()).runPart(call));
+    }
+
+    /** Runs the call behind a save point. A failure of the surrounding command still undoes a call that has succeeded. */
+    private <T> T runPart(Supplier<T> call) {
+        if (!LibraryFeature.UNDONE_COMMANDS.isActiveAt(libraryLevel) || !admitsWrite()) {
+            return call.get();
+        }
+        boolean isWholeCommand = writes == Writes.KEPT;
+        boolean hadWritten = hasWritten;
+        int earlierSteps = stepCount();
+        writes = isWholeCommand ? Writes.OF_COMMAND : writes;
+        savePoint++;
+        try {
+            return call.get();
+        } catch (CommandFailedException e) {
+            awaitWorkers(e);
+            undoSteps(earlierSteps);
+            hasWritten = hadWritten;
+            throw e;
+        } finally {
+            if (isWholeCommand) {
+                keepWrites();
+            }
+        }
     }
 
     private static <T> T inOwnScope(int libraryLevel, Supplier<T> call) {
@@ -110,14 +158,14 @@ public final class ChangeScope {
     }
 
     /** Runs a command in place of a node, and undoes its writes at once if it fails. */
-    public static <T> T runCommand(Supplier<T> command) {
+    public static <T> T runCommand(Command command, Supplier<T> call) {
         ChangeScope scope = current();
         if (scope == null) {
-            return withoutNode(() -> runCommand(command));
+            return withoutNode(() -> runCommand(command, call));
         }
-        scope.beginCommand(null);
+        scope.beginCommand(command);
         try {
-            return command.get();
+            return call.get();
         } catch (CommandFailedException e) {
             var unused = scope.undoAfter(e);
             throw e;
@@ -150,7 +198,6 @@ public final class ChangeScope {
 
     public void close() {
         keepWrites();
-        runningIndex = 0;
         firstIndex = 0;
         threads.close();
         CURRENT.get()[0] = outer;
@@ -164,13 +211,13 @@ public final class ChangeScope {
     }
 
     /** Each command of a batch counts as a change of its own. */
-    void beginCommand(@Nullable Command command) {
+    void beginCommand(Command command) {
         keepWrites();
         writes = Writes.OF_COMMAND;
-        if (command != null) {
-            runningIndex = command.index();
-            CommandOwners.set(command, this);
+        if (!isApplying()) {
+            setIndexes(command.index(), command.index());
         }
+        CommandOwners.set(command, this);
         threads.next();
     }
 
@@ -178,6 +225,7 @@ public final class ChangeScope {
     void keepWrites() {
         writes = Writes.KEPT;
         hasWritten = false;
+        savePoint++;
         List<Runnable> steps = undoSteps;
         if (steps != null && steps.size() <= MAX_REUSED_STEPS) {
             steps.clear();
@@ -188,10 +236,14 @@ public final class ChangeScope {
 
     /** Undoes the running command, which has failed. Returns false if the library level makes it keep some writes. */
     boolean undoAfter(Throwable failure) {
+        awaitWorkers(failure);
+        return undo();
+    }
+
+    private void awaitWorkers(Throwable failure) {
         if (hasTypedState) {
             threads.awaitWorkers(failure, hasWritten);
         }
-        return undo();
     }
 
     private boolean undo() {
@@ -203,6 +255,23 @@ public final class ChangeScope {
             steps.remove(steps.size() - 1).run();
         }
         return isUndone;
+    }
+
+    private synchronized int stepCount() {
+        return undoSteps == null ? 0 : undoSteps.size();
+    }
+
+    /** Runs all but the first steps. Each runs outside the lock, because a writer adds its step under the lock of its table. */
+    private void undoSteps(int kept) {
+        while (stepCount() > kept) {
+            takeLastStep().run();
+        }
+        savePoint++;
+    }
+
+    private synchronized Runnable takeLastStep() {
+        List<Runnable> steps = Objects.requireNonNull(undoSteps);
+        return steps.remove(steps.size() - 1);
     }
 
     /** Runs a change, and then undoes it at any library level. */
@@ -254,13 +323,17 @@ public final class ChangeScope {
     void setLibraryLevel(int level) {
         libraryLevel = level;
         // Only a change lists a scope, so a new group that gets no early command is never listed.
-        listAt(Math.max(level, listedLevel));
+        if (listedLevel != 0) {
+            listAt(Math.max(level, listedLevel));
+        }
     }
 
     /** The node has stopped, so its state machine is an ordinary object again. */
     public void release() {
         released = true;
-        listAt(Levels.LATEST_LIBRARY);
+        if (listedLevel != 0) {
+            OlderStates.remove(this);
+        }
     }
 
     // --- tables and adapters ---
@@ -315,7 +388,12 @@ public final class ChangeScope {
         return undoesWrites();
     }
 
-    /** Adds a step. Steps run in reverse order, on the runner. */
+    /** The number of the latest point to which an undo may return. A step from before that point does not cover later writes. */
+    public long savePoint() {
+        return savePoint;
+    }
+
+    /** Adds a step. Steps run in reverse order. */
     public synchronized void onUndo(Runnable step) {
         if (undoSteps == null) {
             undoSteps = new ArrayList<>();

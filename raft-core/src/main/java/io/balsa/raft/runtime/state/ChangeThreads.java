@@ -123,6 +123,13 @@ public final class ChangeThreads {
         return verdict;
     }
 
+    /** Admits this thread to the change without watching the runner. */
+    void addHelper(long number) {
+        if (helpers.get(Thread.currentThread()) != Verdict.HELPER) {
+            addHelper(number, Verdict.HELPER);
+        }
+    }
+
     private synchronized void addHelper(long number, Verdict verdict) {
         Map<Thread, Verdict> all = new HashMap<>(helpers);
         all.put(Thread.currentThread(), verdict);

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.state;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
+import io.balsa.raft.async.CommandOwners;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -51,7 +52,9 @@ final class CommandBatch extends AbstractList<Command> implements RandomAccess {
                 high = middle;
             }
         }
-        return new Command(slices.get(low).run(), index, time);
+        Command command = new Command(slices.get(low).run(), index, time);
+        CommandOwners.set(command, changes);
+        return command;
     }
 
     @Override

@@ -4,8 +4,10 @@ import io.balsa.raft.Command;
 import io.balsa.raft.Levels;
 import io.balsa.raft.async.ThreadLevels;
 import io.balsa.raft.level.LibraryFeature;
+import java.util.Collections;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
@@ -14,14 +16,27 @@ import java.util.WeakHashMap;
  */
 public final class OlderStates {
 
-    // The keys are weak, because a simulated crash does not stop its node. Guarded by itself.
+    // The keys are weak, because a simulated crash does not stop its node. Both are guarded by the first.
     private static final Map<ChangeScope, Integer> LEVELS = new WeakHashMap<>();
+    private static final Set<ChangeScope> LATEST = Collections.newSetFromMap(new WeakHashMap<>());
 
     private OlderStates() {}
 
     static void setLevel(ChangeScope scope, int level) {
         synchronized (LEVELS) {
-            var unused = level < Levels.LATEST_LIBRARY ? LEVELS.put(scope, level) : LEVELS.remove(scope);
+            remove(scope);
+            if (level < Levels.LATEST_LIBRARY) {
+                LEVELS.put(scope, level);
+            } else {
+                LATEST.add(scope);
+            }
+        }
+    }
+
+    static void remove(ChangeScope scope) {
+        synchronized (LEVELS) {
+            LEVELS.remove(scope);
+            LATEST.remove(scope);
         }
     }
 
@@ -36,13 +51,23 @@ public final class OlderStates {
         }
     }
 
-    /** The level of a listed replica that is running a command at the same index. A wrapper may have made this command from that one. */
+    /**
+     * The level of the older replica from whose running command a wrapper may have built this one. A replica at the same index comes first,
+     * but a wrapper need not keep the index.
+     */
     static OptionalInt levelOf(Command command) {
+        OptionalInt atOtherIndex = OptionalInt.empty();
         synchronized (LEVELS) {
-            return LEVELS.entrySet().stream()
-                    .filter(entry -> entry.getKey().isApplying(command.index()))
-                    .mapToInt(Map.Entry::getValue)
-                    .findAny();
+            for (Map.Entry<ChangeScope, Integer> older : LEVELS.entrySet()) {
+                if (older.getKey().isApplying(command.index())) {
+                    return OptionalInt.of(older.getValue());
+                } else if (older.getKey().isApplying()) {
+                    atOtherIndex = OptionalInt.of(older.getValue());
+                }
+            }
+            return atOtherIndex.isPresent() && LATEST.stream().noneMatch(scope -> scope.isApplying(command.index()))
+                    ? atOtherIndex
+                    : OptionalInt.empty();
         }
     }
 }

@@ -36,7 +36,7 @@ final class Reply {
         try {
             Reply reply;
             try {
-                reply = ChangeScope.runCommand(() -> returning(machine.apply(command)));
+                reply = ChangeScope.runCommand(command, () -> returning(machine.apply(command)));
             } catch (CommandFailedException e) {
                 reply = failing(e);
             }
@@ -116,7 +116,7 @@ final class Reply {
                 try {
                     if (!failed.containsKey(offset)) {
                         Command command = get(offset);
-                        var unused = ChangeScope.runCommand(() -> {
+                        var unused = ChangeScope.runCommand(command, () -> {
                             action.accept(command);
                             return command;
                         });
