@@ -5,6 +5,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ChangeScope;
 import io.balsa.raft.runtime.state.ChangeThreads;
+import io.balsa.raft.runtime.state.CommandPart;
 import io.balsa.raft.runtime.state.TypedState;
 import io.balsa.raft.table.RowTree;
 import java.util.List;
@@ -21,7 +22,10 @@ final class StateAccess extends TypedState {
     private final TypedStateMachine<?, ?, ?, ?> machine;
     private volatile @Nullable ChangeScope joined;
     private volatile boolean isUnwrapped; // the node has this state machine itself, and has joined it on every replica
-    private long tracedChange; // the last change in which it got a node's own command
+    // The last change in which it got a node's own command.
+    private @Nullable ChangeThreads tracedThreads;
+    private long tracedChange;
+    private volatile @Nullable CommandPart part; // the running one
     private final ViewQueries views = new ViewQueries();
     private boolean isInQuery; // on the apply thread; queries on views do not set it
     private volatile boolean warnedOfCapture;
@@ -79,34 +83,63 @@ final class StateAccess extends TypedState {
     }
 
     /**
-     * The scope in which the command runs, which a wrapped state machine may find only now; null if the command needs a scope of its own.
+     * Runs a command in the scope of its node, which a wrapped state machine may find only now.
      *
      * <p>A command that a wrapper has rebuilt for another thread leads to no node. It then runs without one on every replica, even where
      * a restore has shown the node, because the replicas would otherwise undo different writes.
      */
-    @Nullable
-    ChangeScope scopeOf(Command command) {
+    byte[] apply(Command command) {
         ChangeScope known = joinCurrent();
         if (known != null && isUnwrapped) {
-            return known;
+            return machine.resultOf(command);
         }
         ChangeScope traced = ChangeScope.of(command);
         if (traced == null) {
-            return known == null || isFromWrapper(known.threads()) ? null : known;
+            return known != null && staysWith(known) ? machine.resultOf(command) : applyUntraced(command);
         }
         if (known == null) {
             joinLate(traced);
         }
         if (ChangeScope.isFromNode(command)) {
+            tracedThreads = traced.threads();
             tracedChange = traced.threads().change();
         }
-        return traced;
+        boolean isNewPart = traced.undoesParts() && !hasOwnCommand(traced.threads()) && partIn(traced) == null;
+        return isNewPart ? applyPart(traced, command) : machine.resultOf(command);
     }
 
-    /** False if the state machine calls itself within a command, and for an unrelated thread, whose writes the node must refuse. */
-    private boolean isFromWrapper(ChangeThreads threads) {
-        long change = threads.change();
-        return change != tracedChange && threads.includesThread(change);
+    /** True if the state machine calls itself within a command, and for an unrelated thread, whose writes the node must refuse. */
+    private boolean staysWith(ChangeScope scope) {
+        ChangeThreads threads = scope.threads();
+        return hasOwnCommand(threads) || (scope.isOfNode() && !threads.includesThread(threads.change()));
+    }
+
+    private boolean hasOwnCommand(ChangeThreads threads) {
+        return threads.equals(tracedThreads) && threads.change() == tracedChange;
+    }
+
+    private byte[] applyUntraced(Command command) {
+        return ChangeScope.runUntraced(command, () -> {
+            var unused = joinCurrent(); // before a helper thread writes
+            return machine.resultOf(command);
+        });
+    }
+
+    private byte[] applyPart(ChangeScope scope, Command command) {
+        CommandPart started = new CommandPart(scope);
+        part = started;
+        try {
+            return started.run(() -> machine.resultOf(command));
+        } finally {
+            part = null;
+        }
+    }
+
+    /** The part that a write in this scope belongs to, if any. */
+    @Nullable
+    CommandPart partIn(ChangeScope scope) {
+        CommandPart running = part;
+        return running != null && running.isIn(scope) ? running : null;
     }
 
     /** A node finds a wrapped state machine only in its first change, and a query may come before that. */
@@ -183,11 +216,11 @@ final class StateAccess extends TypedState {
                 + " a restore, so only this replica would change; propose a command instead");
     }
 
-    /** The scope that must be able to undo a change of the declared state by this thread, if any. */
+    /** The scope whose open change a change of the declared state by this thread belongs to, if any. */
     @Nullable
-    ChangeScope toUndoState() {
+    ChangeScope toSetState() {
         ChangeScope scope = joinCurrent();
-        return scope != null && scope.admitsWrite() && scope.needsUndoStep() ? scope : null;
+        return scope != null && scope.admitsWrite() ? scope : null;
     }
 
     /** Whether commands can run between this thread's steps. They cannot during a change or a query. */

@@ -3,6 +3,7 @@ package io.balsa.raft.runtime;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.BatchStateMachine;
@@ -21,6 +22,7 @@ import io.balsa.raft.typed.StateTable;
 import io.balsa.raft.typed.TimedTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.ref.WeakReference;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -306,7 +308,7 @@ class TablesOnNodesTest {
     }
 
     @Test
-    void aCaughtFailureOfACommandThatAnOverrideRebuildsIsUndoneOnEveryThread() {
+    void aCaughtFailureOfACommandThatAnOverrideRebuildsKeepsItsWritesOnEveryThread() {
         constructor = () -> new Machine() {
             private boolean isInside;
 
@@ -324,7 +326,124 @@ class TablesOnNodesTest {
 
         assertThat(propose(TablesOnNodesTest::writeAndFail)).isCompleted();
 
-        expectEverywhere("old [a=1]");
+        expectEverywhere("new [b=2]");
+    }
+
+    private static Command built(String text) {
+        return new Command(0, 0, ByteBuffer.wrap(SteppedNode.bytes(text)));
+    }
+
+    private static void applyCatching(Machine machine, String text) {
+        try {
+            machine.apply(built(text));
+        } catch (CommandFailedException e) {
+            assertThat(e).hasMessageContaining("refused");
+        }
+    }
+
+    private static void runOnNewThread(Runnable task) {
+        CompletableFuture.runAsync(task, each -> new Thread(each).start()).join();
+    }
+
+    @Test
+    void aFailedPartKeepsWhatAnotherThreadWroteMeanwhileToAnotherStateMachine() {
+        wrapper = TablesOnNodesTest::wrap;
+        start(6);
+
+        assertThat(propose(outer -> {
+                    Machine inner = new Machine();
+                    applyCatching(inner, register(machine -> {
+                        runOnNewThread(() -> outer.rows.put("meanwhile", 1L));
+                        writeAndFail(machine);
+                    }));
+                    outer.note.set(new StringBuilder(inner.contents()));
+                }))
+                .isCompleted();
+
+        expectEverywhere("old [] [meanwhile=1]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, true, 'new [b=2, c=3]'", "5, false, 'new [b=2, c=3]'", "6, true, old [c=3]", "6, false, old [c=3]"})
+    void partsThatOverlapOnOneStateMachineAreUndoneApart(int level, boolean firstInCaller, String contents) {
+        String second = register(machine -> machine.rows.put("c", 3L));
+        String first = register(machine -> {
+            machine.rows.put("b", 1L);
+            runOnNewThread(() -> machine.apply(built(second)));
+            writeAndFail(machine);
+        });
+        wrapper = machine -> command -> {
+            if (firstInCaller) {
+                applyCatching(machine, first);
+            } else {
+                runOnNewThread(() -> applyCatching(machine, first));
+            }
+            return new byte[0];
+        };
+        start(level);
+
+        assertThat(propose(machine -> {})).isCompleted();
+
+        expectEverywhere(contents);
+    }
+
+    @Test
+    void aCommandOfManyPartsDoesNotKeepEveryVersionOfItsState() {
+        List<WeakReference<StringBuilder>> versions = new ArrayList<>();
+        String rewrite =
+                register(machine -> versions.add(new WeakReference<>(machine.note.set(new StringBuilder("new")))));
+        wrapper = machine -> command -> {
+            versions.clear();
+            IntStream.range(0, 3).forEach(part -> machine.apply(built(rewrite)));
+            await().until(() -> {
+                System.gc();
+                return versions.get(0).get() == null;
+            });
+            return new byte[0];
+        };
+        start(6);
+
+        assertThat(propose(machine -> {})).isCompleted();
+
+        expectEverywhere("new []");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, true, new [b=2]", "5, false, new [b=2]", "6, true, old []", "6, false, old []"})
+    void aCommandThatIsBuiltInARestoreFollowsTheLevelOfTheSnapshot(int level, boolean inCaller, String contents) {
+        String failing = register(TablesOnNodesTest::writeAndFail);
+        wrapper = machine -> new StateMachine() {
+            @Override
+            public byte[] apply(Command command) {
+                return new byte[0];
+            }
+
+            @Override
+            public Optional<SnapshotWriter> snapshot() {
+                return Optional.of(out -> out.write(1));
+            }
+
+            @Override
+            public void restore(InputStream in) throws IOException {
+                assertThat(in.readAllBytes()).hasSize(1);
+                if (inCaller) {
+                    applyCatching(machine, failing);
+                } else {
+                    runOnNewThread(() -> applyCatching(machine, failing));
+                }
+            }
+        };
+        start(level);
+        assertThat(propose(machine -> {})).isCompleted();
+        for (long id = 1; id <= 3; id++) {
+            var taken = cluster.node(id).snapshots().trigger();
+            cluster.settle();
+            assertThat(taken).isCompleted();
+        }
+
+        restartAll();
+
+        expectEverywhere(contents);
     }
 
     @ParameterizedTest

@@ -65,16 +65,14 @@ final class DeferredWrites {
     void flush() throws RocksDBException {
         if (isDeferring) {
             sink.accept(writes);
-            var unused = drop();
+            drop();
         }
     }
 
-    /** Forgets the command's writes. Returns false if they are already in the batch. */
-    boolean drop() {
-        boolean wasDeferring = isDeferring;
+    /** Forgets the command's writes, unless they are already in the batch. */
+    void drop() {
         isDeferring = false;
         writes.clear();
         bytes = 0;
-        return wasDeferring;
     }
 }

@@ -141,7 +141,7 @@ final class RocksFailedCommandsTest {
     void aWrapperThatCatchesAFailureKeepsOnlyItsOtherCalls() {
         open();
 
-        ChangeScope.runCommand(new Command(1, 1, ByteBuffer.allocate(0)), () -> {
+        ChangeScope.runCommand(machine, new Command(1, 1, ByteBuffer.allocate(0)), () -> {
             for (int call = 0; call < 100; call++) {
                 Map<Byte, Byte> before = new TreeMap<>(model);
                 fails = call % 3 == 1;
@@ -157,11 +157,33 @@ final class RocksFailedCommandsTest {
         assertThat(stored()).isNotEmpty().isEqualTo(model);
     }
 
+    /** A rollback for each call would take several minutes here. */
+    @Test
+    @Timeout(60)
+    void aWrappersFailureAfterManyCallsTakesOneRollback() {
+        machine = new RocksStateMachine(directory, (batch, command) -> {
+            batch.put(command.data(), new byte[1]);
+            return new byte[0];
+        });
+        machine.open((key, value) -> {});
+        machine.apply(new Command(1, 1, ByteBuffer.wrap(new byte[] {7})));
+
+        assertThatThrownBy(() -> ChangeScope.runCommand(machine, new Command(2, 1, ByteBuffer.allocate(0)), () -> {
+                    for (int call = 0; call < 50_000; call++) {
+                        machine.apply(new Command(2, 1, ByteBuffer.allocate(4).putInt(0, call)));
+                    }
+                    throw new CommandFailedException(1, "refused", null);
+                }))
+                .isInstanceOf(CommandFailedException.class);
+
+        assertThat(stored()).containsOnlyKeys((byte) 7);
+    }
+
     @Test
     void aWrappersFailureUndoesEachOfItsCalls() {
         open();
 
-        assertThatThrownBy(() -> ChangeScope.runCommand(new Command(1, 1, ByteBuffer.allocate(0)), () -> {
+        assertThatThrownBy(() -> ChangeScope.runCommand(machine, new Command(1, 1, ByteBuffer.allocate(0)), () -> {
                     for (int call = 0; call < 10; call++) {
                         machine.apply(COMMAND);
                     }

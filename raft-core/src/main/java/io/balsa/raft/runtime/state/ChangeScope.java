@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.state;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.Levels;
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.async.CommandOwners;
 import io.balsa.raft.level.LibraryFeature;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The apply thread opens and closes changes, and is their <em>runner</em>. Any thread may ask about the scope.
  */
-public final class ChangeScope {
+public final class ChangeScope implements Undoable {
 
     private enum Writes {
         KEPT,
@@ -33,6 +34,7 @@ public final class ChangeScope {
     private static final int MAX_REUSED_STEPS = 10; // the first capacity of a list
 
     private final ChangeThreads threads = new ChangeThreads();
+    private final boolean isOfNode;
     private volatile int libraryLevel;
     private volatile boolean released;
     private int listedLevel; // in OlderStates, or 0; used by the runner
@@ -41,7 +43,6 @@ public final class ChangeScope {
     private Writes writes = Writes.KEPT;
     private @Nullable Runnable onTrialStep;
     private boolean hasWritten;
-    private long savePoint;
     private long firstIndex; // of the open change's commands; 0 if it has none
     private long lastIndex;
     private @Nullable Object outer;
@@ -52,12 +53,13 @@ public final class ChangeScope {
     private volatile boolean hasTypedState;
     private volatile List<TypedState> tried = List.of();
 
-    private ChangeScope(int libraryLevel) {
+    private ChangeScope(int libraryLevel, boolean isOfNode) {
+        this.isOfNode = isOfNode;
         this.libraryLevel = libraryLevel;
     }
 
     static ChangeScope ofNode() {
-        return new ChangeScope(Levels.BASELINE.library());
+        return new ChangeScope(Levels.BASELINE.library(), /* isOfNode= */ true);
     }
 
     /** The scope in which this command runs, even if a wrapper has passed the command to another thread; null if none can be found. */
@@ -77,14 +79,9 @@ public final class ChangeScope {
         return scope;
     }
 
-    /** Whether the open change applies any command. */
-    boolean isApplying() {
-        return firstIndex != 0;
-    }
-
     /** Whether the open change applies the command at this index, alone or in a batch. */
     boolean isApplying(long index) {
-        return isApplying() && index >= firstIndex && index <= lastIndex;
+        return firstIndex != 0 && index >= firstIndex && index <= lastIndex;
     }
 
     /** The scope whose change this thread is running; null if there is none. */
@@ -103,51 +100,22 @@ public final class ChangeScope {
         return inOwnScope(levelWithoutNode(), call);
     }
 
-    /** Whether a node has made this command, and will undo it. Otherwise a state machine must use {@link #runBuilt}. */
+    /** Whether a node has made this command. Otherwise a unit test or a wrapper has built it. */
     public static boolean isFromNode(Command command) {
         return CommandOwners.of(command) != null;
     }
 
-    /**
-     * Runs a command that a unit test or a wrapper has built, and undoes its writes at once if it fails. On another thread, such a command
-     * leads to no node that could undo it later, so the apply thread must not wait for the node either (ADR 207).
-     *
-     * @param scope the scope around the call; null to open one
-     */
-    public static <T> T runBuilt(@Nullable ChangeScope scope, Command command, Supplier<T> call) {
-        if (scope != null) {
-            return scope.runPart(call);
-        }
-        int level = OlderStates.levelOf(command).orElseGet(ChangeScope::levelWithoutNode);
-        return inOwnScope(level, () -> Objects.requireNonNull(current()).runPart(call));
-    }
-
-    /** Runs the call behind a save point. A failure of the surrounding command still undoes a call that has succeeded. */
-    private <T> T runPart(Supplier<T> call) {
-        if (!LibraryFeature.UNDONE_COMMANDS.isActiveAt(libraryLevel) || !admitsWrite()) {
-            return call.get();
-        }
-        boolean isWholeCommand = writes == Writes.KEPT;
-        boolean hadWritten = hasWritten;
-        int earlierSteps = stepCount();
-        writes = isWholeCommand ? Writes.OF_COMMAND : writes;
-        savePoint++;
-        try {
-            return call.get();
-        } catch (CommandFailedException e) {
-            awaitWorkers(e);
-            undoSteps(earlierSteps);
-            hasWritten = hadWritten;
-            throw e;
-        } finally {
-            if (isWholeCommand) {
-                keepWrites();
-            }
-        }
+    /** Runs a command for which {@link #of} finds no scope. It comes from a unit test, or a wrapper has rebuilt it for another thread. */
+    public static <T> T runUntraced(Command command, Supplier<T> call) {
+        return inOwnScope(OlderStates.levelOf(command).orElseGet(ChangeScope::levelWithoutNode), () -> {
+            ChangeScope scope = Objects.requireNonNull(current());
+            scope.writes = Writes.OF_COMMAND;
+            return scope.undoIfFails(call, /* isBuilt= */ true);
+        });
     }
 
     private static <T> T inOwnScope(int libraryLevel, Supplier<T> call) {
-        ChangeScope scope = new ChangeScope(libraryLevel);
+        ChangeScope scope = new ChangeScope(libraryLevel, /* isOfNode= */ false);
         scope.open();
         try {
             return call.get();
@@ -158,19 +126,25 @@ public final class ChangeScope {
     }
 
     /** Runs a command in place of a node, and undoes its writes at once if it fails. */
-    public static <T> T runCommand(Command command, Supplier<T> call) {
+    public static <T> T runCommand(StateMachine machine, Command command, Supplier<T> call) {
         ChangeScope scope = current();
         if (scope == null) {
-            return withoutNode(() -> runCommand(command, call));
+            return withoutNode(() -> runCommand(machine, command, call));
         }
+        TypedState.of(machine).ifPresent(state -> state.join(scope));
         scope.beginCommand(command);
+        return scope.undoIfFails(call, /* isBuilt= */ false);
+    }
+
+    private <T> T undoIfFails(Supplier<T> call, boolean isBuilt) {
         try {
             return call.get();
         } catch (CommandFailedException e) {
-            var unused = scope.undoAfter(e);
+            awaitWorkers(e, isBuilt);
+            var unused = undo();
             throw e;
         } finally {
-            scope.keepWrites();
+            keepWrites();
         }
     }
 
@@ -214,7 +188,7 @@ public final class ChangeScope {
     void beginCommand(Command command) {
         keepWrites();
         writes = Writes.OF_COMMAND;
-        if (!isApplying()) {
+        if (firstIndex == 0) {
             setIndexes(command.index(), command.index());
         }
         CommandOwners.set(command, this);
@@ -225,7 +199,6 @@ public final class ChangeScope {
     void keepWrites() {
         writes = Writes.KEPT;
         hasWritten = false;
-        savePoint++;
         List<Runnable> steps = undoSteps;
         if (steps != null && steps.size() <= MAX_REUSED_STEPS) {
             steps.clear();
@@ -236,13 +209,13 @@ public final class ChangeScope {
 
     /** Undoes the running command, which has failed. Returns false if the library level makes it keep some writes. */
     boolean undoAfter(Throwable failure) {
-        awaitWorkers(failure);
+        awaitWorkers(failure, /* isBuilt= */ false);
         return undo();
     }
 
-    private void awaitWorkers(Throwable failure) {
+    void awaitWorkers(Throwable failure, boolean isBuilt) {
         if (hasTypedState) {
-            threads.awaitWorkers(failure, hasWritten);
+            threads.awaitWorkers(failure, isBuilt, hasWritten);
         }
     }
 
@@ -255,23 +228,6 @@ public final class ChangeScope {
             steps.remove(steps.size() - 1).run();
         }
         return isUndone;
-    }
-
-    private synchronized int stepCount() {
-        return undoSteps == null ? 0 : undoSteps.size();
-    }
-
-    /** Runs all but the first steps. Each runs outside the lock, because a writer adds its step under the lock of its table. */
-    private void undoSteps(int kept) {
-        while (stepCount() > kept) {
-            takeLastStep().run();
-        }
-        savePoint++;
-    }
-
-    private synchronized Runnable takeLastStep() {
-        List<Runnable> steps = Objects.requireNonNull(undoSteps);
-        return steps.remove(steps.size() - 1);
     }
 
     /** Runs a change, and then undoes it at any library level. */
@@ -338,6 +294,11 @@ public final class ChangeScope {
 
     // --- tables and adapters ---
 
+    /** False for a scope that lasts only for one call. */
+    public boolean isOfNode() {
+        return isOfNode;
+    }
+
     public boolean isReleased() {
         return released;
     }
@@ -388,12 +349,12 @@ public final class ChangeScope {
         return undoesWrites();
     }
 
-    /** The number of the latest point to which an undo may return. A step from before that point does not cover later writes. */
-    public long savePoint() {
-        return savePoint;
+    /** Whether a built command is undone as a {@link CommandPart}. Called by the runner. A restore runs at the level of its snapshot. */
+    public boolean undoesParts() {
+        return LibraryFeature.UNDONE_COMMANDS.isActiveAt(Math.max(libraryLevel, listedLevel));
     }
 
-    /** Adds a step. Steps run in reverse order. */
+    @Override
     public synchronized void onUndo(Runnable step) {
         if (undoSteps == null) {
             undoSteps = new ArrayList<>();

@@ -59,9 +59,10 @@ public final class ChangeThreads {
      * Waits for the workers that the open change has left behind by throwing. A pool with other work makes each wait last in full, so
      * the waits then stop for as long as that pool stays busy and the streams only read.
      */
-    void awaitWorkers(Throwable failure, boolean changeHasWritten) {
+    void awaitWorkers(Throwable failure, boolean isBuilt, boolean changeHasWritten) {
         if (busyPool == null || changeHasWritten || helperWrites() > 0) {
-            HelperThreads.awaitWorkers(failure, helperPool, this::helperWrites).ifPresent(pool -> busyPool = pool);
+            HelperThreads.awaitWorkers(failure, isBuilt, helperPool, this::helperWrites)
+                    .ifPresent(pool -> busyPool = pool);
         }
     }
 
@@ -83,6 +84,10 @@ public final class ChangeThreads {
     /** Whether this change is open, and this thread is neither its runner nor has been judged during it. */
     public boolean isForeign(long number) {
         return !isRunner() && isOpen(number) && !helpers.containsKey(Thread.currentThread());
+    }
+
+    boolean isOpen() {
+        return isOpen(change.get());
     }
 
     private boolean isOpen(long number) {

@@ -101,14 +101,23 @@ final class HelperThreads {
         return Arrays.stream(stack).anyMatch(frame -> frame.getClassName().equals(type.getName()));
     }
 
+    /** The frames above the call with which this package has started a built command. */
+    private static StackTraceElement[] insideCommand(StackTraceElement[] stack) {
+        return Arrays.stream(stack)
+                .takeWhile(frame -> !frame.getClassName().startsWith(HelperThreads.class.getPackageName()))
+                .toArray(StackTraceElement[]::new);
+    }
+
     /**
      * A parallel stream throws while its other workers go on, and those must not write into a later command. This method waits until
      * their pool is idle or, since the pool may have other work, until no helper has written for a while.
      *
+     * @param isBuilt whether a wrapper has built the failed command. A stream around that command has not failed, and does not count.
      * @param pool null for the common pool
      * @return the pool, if it was still busy when the wait ended
      */
-    static Optional<ForkJoinPool> awaitWorkers(Throwable failure, @Nullable ForkJoinPool pool, LongSupplier writes) {
+    static Optional<ForkJoinPool> awaitWorkers(
+            Throwable failure, boolean isBuilt, @Nullable ForkJoinPool pool, LongSupplier writes) {
         ForkJoinPool workers = pool == null ? ForkJoinPool.commonPool() : pool;
         // If a wrapper runs the whole command as a pool's task, only the class of a stream's tasks shows that there are
         // other workers.
@@ -116,7 +125,8 @@ final class HelperThreads {
         if (workers.isQuiescent()
                 || Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                         .limit(MAX_CAUSES)
-                        .noneMatch(cause -> isInTask(task, cause.getStackTrace()))) {
+                        .map(Throwable::getStackTrace)
+                        .noneMatch(stack -> isInTask(task, isBuilt ? insideCommand(stack) : stack))) {
             return Optional.empty();
         }
         long seen = writes.getAsLong();

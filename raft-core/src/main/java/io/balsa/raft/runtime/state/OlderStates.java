@@ -52,7 +52,7 @@ public final class OlderStates {
     }
 
     /**
-     * The level of the older replica from whose running command a wrapper may have built this one. A replica at the same index comes first,
+     * The level of the older replica in whose open change a wrapper may have built this command. A replica at the same index comes first,
      * but a wrapper need not keep the index.
      */
     static OptionalInt levelOf(Command command) {
@@ -61,7 +61,7 @@ public final class OlderStates {
             for (Map.Entry<ChangeScope, Integer> older : LEVELS.entrySet()) {
                 if (older.getKey().isApplying(command.index())) {
                     return OptionalInt.of(older.getValue());
-                } else if (older.getKey().isApplying()) {
+                } else if (older.getKey().threads().isOpen()) {
                     atOtherIndex = OptionalInt.of(older.getValue());
                 }
             }

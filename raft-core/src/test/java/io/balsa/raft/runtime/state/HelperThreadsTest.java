@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -22,9 +24,21 @@ final class HelperThreadsTest {
     @Test
     void aCommandThatRunsAsAPoolsTaskDoesNotWaitForItself() throws Exception {
         var busyPool = CompletableFuture.supplyAsync(
-                () -> HelperThreads.awaitWorkers(new IllegalStateException(), pool, () -> 0), pool);
+                () -> HelperThreads.awaitWorkers(new IllegalStateException(), /* isBuilt= */ false, pool, () -> 0),
+                pool);
 
         assertThat(busyPool.get(30, SECONDS)).isEmpty();
+    }
+
+    @Test
+    void aBuiltCommandDoesNotWaitForTheStreamAroundIt() throws Exception {
+        var busyPools = pool.submit(() -> Stream.of(1, 2)
+                .parallel()
+                .map(shard ->
+                        HelperThreads.awaitWorkers(new IllegalStateException(), /* isBuilt= */ true, pool, () -> 0))
+                .toList());
+
+        assertThat(busyPools.get(30, SECONDS)).containsOnly(Optional.empty());
     }
 
     @Test
@@ -47,7 +61,7 @@ final class HelperThreadsTest {
             started.await();
             long startNanos = System.nanoTime();
             try {
-                threads.awaitWorkers(failure, /* changeHasWritten= */ false);
+                threads.awaitWorkers(failure, /* isBuilt= */ false, /* changeHasWritten= */ false);
             } finally {
                 mayEnd.set(true);
                 threads.close();
