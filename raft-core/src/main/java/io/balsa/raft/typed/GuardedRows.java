@@ -1,8 +1,6 @@
 package io.balsa.raft.typed;
 
 import io.balsa.raft.runtime.state.ChangeScope;
-import io.balsa.raft.runtime.state.CommandPart;
-import io.balsa.raft.runtime.state.Undoable;
 import io.balsa.raft.table.KeyRange;
 import io.balsa.raft.table.RowTree;
 import java.util.ArrayList;
@@ -27,7 +25,6 @@ final class GuardedRows<K extends Comparable<? super K>> {
     private static final long READ_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final String table;
-    private final StateAccess access;
     private final RowTree<K, byte[]> tree = new RowTree<>();
 
     // It is held for one operation on the tree. A thread that blocked on it would seem to wait for a helper thread.
@@ -38,13 +35,11 @@ final class GuardedRows<K extends Comparable<? super K>> {
     private long writtenIn;
     private final List<K> writtenKeys = new ArrayList<>(0);
     private boolean hasWrittenMore; // than those keys
-    private final Undo ofChange = new Undo();
-    private @Nullable CommandPart part; // of that change's latest write
-    private final Undo ofPart = new Undo();
+    private long undoBytes; // what its steps keep in the heap
+    private boolean isCaptured; // a capture undoes its further writes
 
-    GuardedRows(String table, StateAccess access) {
+    GuardedRows(String table) {
         this.table = table;
-        this.access = access;
     }
 
     /** For the testkit, which reads on the apply thread. */
@@ -120,7 +115,7 @@ final class GuardedRows<K extends Comparable<? super K>> {
                 return tree.put(key, row);
             }
             byte[] old = tree.exchange(key, row);
-            addUndoStep(key, old);
+            addUndoStep(scope, key, old);
             return old == null;
         } finally {
             unlock();
@@ -133,7 +128,7 @@ final class GuardedRows<K extends Comparable<? super K>> {
         try {
             Map.Entry<K, byte[]> old = tree.row(key);
             if (old != null && scope != null && beginWrite(scope, old.getKey())) {
-                addUndoStep(old.getKey(), old.getValue());
+                addUndoStep(scope, old.getKey(), old.getValue());
             }
             return old != null && tree.remove(key);
         } finally {
@@ -167,58 +162,32 @@ final class GuardedRows<K extends Comparable<? super K>> {
             writtenIn = change;
             writtenKeys.clear();
             hasWrittenMore = false;
-            ofChange.begin(scope);
+            undoBytes = 0;
+            isCaptured = false;
         }
         if (key == null || writtenKeys.size() == MAX_WRITTEN_KEYS) {
             hasWrittenMore = true;
         } else {
             writtenKeys.add(key);
         }
-        CommandPart running = access.partIn(scope);
-        if (running != null && !running.equals(part)) {
-            ofPart.begin(running);
+        if (!scope.needsUndoStep() || isCaptured) {
+            return false;
         }
-        part = running;
-        ofChange.prepare(scope.needsUndoStep(), key == null || scope.discardsWrites());
-        ofPart.prepare(running != null, key == null);
-        return ofChange.needsStep || ofPart.needsStep;
+        if (key == null || scope.discardsWrites() || undoBytes >= MAX_UNDO_BYTES) {
+            undoToCapture(scope);
+        }
+        return !isCaptured;
     }
 
-    private void addUndoStep(K key, byte @Nullable [] old) {
-        Runnable step = () -> undo(key, old);
-        int bytes = UNDO_STEP_BYTES + (old == null ? 0 : old.length);
-        ofChange.add(step, bytes);
-        ofPart.add(step, bytes);
+    private void addUndoStep(ChangeScope scope, K key, byte @Nullable [] old) {
+        undoBytes += UNDO_STEP_BYTES + (old == null ? 0 : old.length);
+        scope.onUndo(() -> undo(key, old));
     }
 
-    /** What this table has left with one change or part. Guarded by the lock. */
-    private final class Undo {
-        private Undoable target = step -> {};
-        private long bytes; // what the steps keep in the heap
-        private boolean isCaptured; // a capture undoes the further writes
-        private boolean needsStep; // for the current write
-
-        void begin(Undoable next) {
-            target = next;
-            bytes = 0;
-            isCaptured = false;
-        }
-
-        void prepare(boolean isUndone, boolean needsCapture) {
-            if (isUndone && !isCaptured && (needsCapture || bytes >= MAX_UNDO_BYTES)) {
-                isCaptured = true;
-                RowTree<K, byte[]> before = tree.capture();
-                target.onUndo(() -> replace(null, before));
-            }
-            needsStep = isUndone && !isCaptured;
-        }
-
-        void add(Runnable step, int size) {
-            if (needsStep) {
-                bytes += size;
-                target.onUndo(step);
-            }
-        }
+    private void undoToCapture(ChangeScope scope) {
+        isCaptured = true;
+        RowTree<K, byte[]> before = tree.capture();
+        scope.onUndo(() -> replace(null, before));
     }
 
     private void undo(K key, byte @Nullable [] old) {

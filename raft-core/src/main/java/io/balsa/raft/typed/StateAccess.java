@@ -5,7 +5,6 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ChangeScope;
 import io.balsa.raft.runtime.state.ChangeThreads;
-import io.balsa.raft.runtime.state.CommandPart;
 import io.balsa.raft.runtime.state.TypedState;
 import io.balsa.raft.table.RowTree;
 import java.util.List;
@@ -22,10 +21,7 @@ final class StateAccess extends TypedState {
     private final TypedStateMachine<?, ?, ?, ?> machine;
     private volatile @Nullable ChangeScope joined;
     private volatile boolean isUnwrapped; // the node has this state machine itself, and has joined it on every replica
-    // The last change in which it got a node's own command.
-    private @Nullable ChangeThreads tracedThreads;
-    private long tracedChange;
-    private volatile @Nullable CommandPart part; // the running one
+    private long tracedChange; // the last change whose command led to the node
     private final ViewQueries views = new ViewQueries();
     private boolean isInQuery; // on the apply thread; queries on views do not set it
     private volatile boolean warnedOfCapture;
@@ -83,63 +79,35 @@ final class StateAccess extends TypedState {
     }
 
     /**
-     * Runs a command in the scope of its node, which a wrapped state machine may find only now.
+     * Whether the command runs in the scope of a node, which a wrapped state machine may find only now.
      *
      * <p>A command that a wrapper has rebuilt for another thread leads to no node. It then runs without one on every replica, even where
      * a restore has shown the node, because the replicas would otherwise undo different writes.
      */
-    byte[] apply(Command command) {
+    boolean hasNode(Command command) {
         ChangeScope known = joinCurrent();
         if (known != null && isUnwrapped) {
-            return machine.resultOf(command);
+            return true;
         }
         ChangeScope traced = ChangeScope.of(command);
         if (traced == null) {
-            return known != null && staysWith(known) ? machine.resultOf(command) : applyUntraced(command);
+            return known != null && !isFromWrapper(known);
         }
         if (known == null) {
             joinLate(traced);
         }
-        if (ChangeScope.isFromNode(command)) {
-            tracedThreads = traced.threads();
-            tracedChange = traced.threads().change();
-        }
-        boolean isNewPart = traced.undoesParts() && !hasOwnCommand(traced.threads()) && partIn(traced) == null;
-        return isNewPart ? applyPart(traced, command) : machine.resultOf(command);
+        tracedChange = traced.threads().change();
+        return true;
     }
 
-    /** True if the state machine calls itself within a command, and for an unrelated thread, whose writes the node must refuse. */
-    private boolean staysWith(ChangeScope scope) {
+    /**
+     * False if the state machine calls itself within a command, and for an unrelated thread, whose writes the node must refuse. A scope
+     * without a node refuses nothing, because it may belong to a command that the wrapper has started beside this one.
+     */
+    private boolean isFromWrapper(ChangeScope scope) {
         ChangeThreads threads = scope.threads();
-        return hasOwnCommand(threads) || (scope.isOfNode() && !threads.includesThread(threads.change()));
-    }
-
-    private boolean hasOwnCommand(ChangeThreads threads) {
-        return threads.equals(tracedThreads) && threads.change() == tracedChange;
-    }
-
-    private byte[] applyUntraced(Command command) {
-        return ChangeScope.runUntraced(command, () -> {
-            var unused = joinCurrent(); // before a helper thread writes
-            return machine.resultOf(command);
-        });
-    }
-
-    private byte[] applyPart(ChangeScope scope, Command command) {
-        CommandPart started = new CommandPart(scope);
-        part = started;
-        try {
-            return started.run(() -> machine.resultOf(command));
-        } finally {
-            part = null;
-        }
-    }
-
-    /** The part that a write in this scope belongs to, if any. */
-    @Nullable
-    CommandPart partIn(ChangeScope scope) {
-        CommandPart running = part;
-        return running != null && running.isIn(scope) ? running : null;
+        long change = threads.change();
+        return change != tracedChange && (!scope.isOfNode() || threads.includesThread(change));
     }
 
     /** A node finds a wrapped state machine only in its first change, and a query may come before that. */
@@ -186,11 +154,13 @@ final class StateAccess extends TypedState {
             throw writtenOutside(table); // even while a command waits for helpers, which would admit this thread
         }
         ChangeScope scope = joinCurrent();
-        if (scope == null ? isInQuery || views.isAnyRunning() : !scope.admitsWrite()) {
-            requireCapture(table);
-            return null;
+        if (scope != null && scope.admitsWrite()) {
+            return scope;
         }
-        return scope;
+        if ((scope != null && scope.isOfNode()) || isInQuery || views.isAnyRunning()) {
+            requireCapture(table);
+        }
+        return null;
     }
 
     /** A state machine may flush a cache of rows when it is captured. The stack also shows a wrapper's capture, and the testkit's. */
@@ -216,11 +186,11 @@ final class StateAccess extends TypedState {
                 + " a restore, so only this replica would change; propose a command instead");
     }
 
-    /** The scope whose open change a change of the declared state by this thread belongs to, if any. */
+    /** The scope that must be able to undo a change of the declared state by this thread, if any. */
     @Nullable
-    ChangeScope toSetState() {
+    ChangeScope toUndoState() {
         ChangeScope scope = joinCurrent();
-        return scope != null && scope.admitsWrite() ? scope : null;
+        return scope != null && scope.admitsWrite() && scope.needsUndoStep() ? scope : null;
     }
 
     /** Whether commands can run between this thread's steps. They cannot during a change or a query. */

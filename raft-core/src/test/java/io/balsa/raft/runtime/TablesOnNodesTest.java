@@ -3,7 +3,6 @@ package io.balsa.raft.runtime;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.BatchStateMachine;
@@ -22,7 +21,6 @@ import io.balsa.raft.typed.StateTable;
 import io.balsa.raft.typed.TimedTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.ref.WeakReference;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -297,7 +295,7 @@ class TablesOnNodesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5, true, new [b=2]", "5, false, new [b=2]", "6, true, old []", "6, false, new [b=2]"})
+    @CsvSource({"5, true, new [b=2]", "5, false, new [b=2]", "6, false, new [b=2]"})
     void aCaughtFailureHasTheSameEffectOnEveryThread(int level, boolean rebuilds, String contents) {
         wrapper = machine -> command -> applyOnEitherThread(machine, rebuilds ? rebuilt(command) : command);
         start(level);
@@ -346,7 +344,7 @@ class TablesOnNodesTest {
     }
 
     @Test
-    void aFailedPartKeepsWhatAnotherThreadWroteMeanwhileToAnotherStateMachine() {
+    void aCaughtFailureKeepsWhatAnotherThreadWroteMeanwhileToAnotherStateMachine() {
         wrapper = TablesOnNodesTest::wrap;
         start(6);
 
@@ -360,11 +358,11 @@ class TablesOnNodesTest {
                 }))
                 .isCompleted();
 
-        expectEverywhere("old [] [meanwhile=1]");
+        expectEverywhere("new [b=2] [meanwhile=1]");
     }
 
     @ParameterizedTest
-    @CsvSource({"5, true, 'new [b=2, c=3]'", "5, false, 'new [b=2, c=3]'", "6, true, old [c=3]", "6, false, old [c=3]"})
+    @CsvSource({"5, true, 'new [b=2, c=3]'", "5, false, 'new [b=2, c=3]'", "6, false, old [c=3]"})
     void partsThatOverlapOnOneStateMachineAreUndoneApart(int level, boolean firstInCaller, String contents) {
         String second = register(machine -> machine.rows.put("c", 3L));
         String first = register(machine -> {
@@ -387,29 +385,25 @@ class TablesOnNodesTest {
         expectEverywhere(contents);
     }
 
-    @Test
-    void aCommandOfManyPartsDoesNotKeepEveryVersionOfItsState() {
-        List<WeakReference<StringBuilder>> versions = new ArrayList<>();
-        String rewrite =
-                register(machine -> versions.add(new WeakReference<>(machine.note.set(new StringBuilder("new")))));
+    @ParameterizedTest
+    @ValueSource(ints = {5, 6})
+    void partsMayRunAtOnceOnOneStateMachine(int level) {
+        List<String> parts = IntStream.range(0, 2_000)
+                .mapToObj(part -> register(machine -> machine.rows.put("row " + part, 1L)))
+                .toList();
         wrapper = machine -> command -> {
-            versions.clear();
-            IntStream.range(0, 3).forEach(part -> machine.apply(built(rewrite)));
-            await().until(() -> {
-                System.gc();
-                return versions.get(0).get() == null;
-            });
+            parts.parallelStream().forEach(part -> machine.apply(built(part)));
             return new byte[0];
         };
-        start(6);
+        start(level);
 
         assertThat(propose(machine -> {})).isCompleted();
 
-        expectEverywhere("new []");
+        assertThat(machines.values()).allMatch(machine -> machine.rows.size() == 2_000);
     }
 
     @ParameterizedTest
-    @CsvSource({"5, true, new [b=2]", "5, false, new [b=2]", "6, true, old []", "6, false, old []"})
+    @CsvSource({"5, true, new [b=2]", "5, false, new [b=2]", "6, false, old []"})
     void aCommandThatIsBuiltInARestoreFollowsTheLevelOfTheSnapshot(int level, boolean inCaller, String contents) {
         String failing = register(TablesOnNodesTest::writeAndFail);
         wrapper = machine -> new StateMachine() {
@@ -447,41 +441,6 @@ class TablesOnNodesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "1, false, 'first [a=1, c=3]'",
-        "20000, false, 'first [a=1, c=3]'", // so many writes that a capture undoes the rest
-        "1, true, old []",
-        "20000, true, old []"
-    })
-    void aCaughtFailureOfOnePartKeepsTheOthersUnlessTheWholeCommandFails(int writes, boolean fails, String contents) {
-        List<String> parts = List.of(
-                register(machine -> {
-                    IntStream.range(0, writes).forEach(i -> machine.rows.put("a", 1L));
-                    machine.note.set(new StringBuilder("first"));
-                }),
-                register(TablesOnNodesTest::writeAndFail),
-                register(machine -> machine.rows.put("c", 3L)));
-        wrapper = machine -> command -> {
-            for (String part : parts) {
-                try {
-                    machine.apply(new Command(command.index(), 1, ByteBuffer.wrap(SteppedNode.bytes(part))));
-                } catch (CommandFailedException e) {
-                    assertThat(part).isEqualTo(parts.get(1));
-                }
-            }
-            if (fails) {
-                throw new CommandFailedException(2, "refused afterwards", null);
-            }
-            return new byte[0];
-        };
-        start(6);
-
-        assertThat(propose(machine -> {}).isCompletedExceptionally()).isEqualTo(fails);
-
-        expectEverywhere(contents);
-    }
-
-    @ParameterizedTest
     @CsvSource({"5, new [b=2]", "6, old []"})
     void aCommandThatIsRebuiltWithAnotherIndexFollowsTheLevel(int level, String contents) {
         wrapper = machine -> command -> applyOnNewThread(machine, new Command(0, 0, command.buffer()));
@@ -493,7 +452,7 @@ class TablesOnNodesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5, true, new [b=2]", "5, false, new [b=2]", "6, true, old []", "6, false, new [b=2]"})
+    @CsvSource({"5, true, new [b=2]", "5, false, new [b=2]", "6, false, new [b=2]"})
     void aCaughtFailureInABatchHasTheSameEffectOnEveryThread(int level, boolean rebuilds, String contents) {
         wrapper = machine -> new BatchStateMachine() {
             @Override

@@ -137,26 +137,6 @@ final class RocksFailedCommandsTest {
         assertThat(failed).isEqualTo(50_000);
     }
 
-    @Test
-    void aWrapperThatCatchesAFailureKeepsOnlyItsOtherCalls() {
-        open();
-
-        ChangeScope.runCommand(machine, new Command(1, 1, ByteBuffer.allocate(0)), () -> {
-            for (int call = 0; call < 100; call++) {
-                Map<Byte, Byte> before = new TreeMap<>(model);
-                fails = call % 3 == 1;
-                try {
-                    machine.apply(COMMAND);
-                } catch (CommandFailedException e) {
-                    model = before;
-                }
-            }
-            return true;
-        });
-
-        assertThat(stored()).isNotEmpty().isEqualTo(model);
-    }
-
     /** A rollback for each call would take several minutes here. */
     @Test
     @Timeout(60)
@@ -168,7 +148,7 @@ final class RocksFailedCommandsTest {
         machine.open((key, value) -> {});
         machine.apply(new Command(1, 1, ByteBuffer.wrap(new byte[] {7})));
 
-        assertThatThrownBy(() -> ChangeScope.runCommand(machine, new Command(2, 1, ByteBuffer.allocate(0)), () -> {
+        assertThatThrownBy(() -> ChangeScope.runCommand(() -> {
                     for (int call = 0; call < 50_000; call++) {
                         machine.apply(new Command(2, 1, ByteBuffer.allocate(4).putInt(0, call)));
                     }
@@ -183,7 +163,7 @@ final class RocksFailedCommandsTest {
     void aWrappersFailureUndoesEachOfItsCalls() {
         open();
 
-        assertThatThrownBy(() -> ChangeScope.runCommand(machine, new Command(1, 1, ByteBuffer.allocate(0)), () -> {
+        assertThatThrownBy(() -> ChangeScope.runCommand(() -> {
                     for (int call = 0; call < 10; call++) {
                         machine.apply(COMMAND);
                     }

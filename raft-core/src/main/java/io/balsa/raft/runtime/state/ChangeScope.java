@@ -3,7 +3,6 @@ package io.balsa.raft.runtime.state;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.Levels;
-import io.balsa.raft.StateMachine;
 import io.balsa.raft.async.CommandOwners;
 import io.balsa.raft.level.LibraryFeature;
 import java.util.ArrayList;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The apply thread opens and closes changes, and is their <em>runner</em>. Any thread may ask about the scope.
  */
-public final class ChangeScope implements Undoable {
+public final class ChangeScope {
 
     private enum Writes {
         KEPT,
@@ -100,18 +99,10 @@ public final class ChangeScope implements Undoable {
         return inOwnScope(levelWithoutNode(), call);
     }
 
-    /** Whether a node has made this command. Otherwise a unit test or a wrapper has built it. */
-    public static boolean isFromNode(Command command) {
-        return CommandOwners.of(command) != null;
-    }
-
     /** Runs a command for which {@link #of} finds no scope. It comes from a unit test, or a wrapper has rebuilt it for another thread. */
     public static <T> T runUntraced(Command command, Supplier<T> call) {
-        return inOwnScope(OlderStates.levelOf(command).orElseGet(ChangeScope::levelWithoutNode), () -> {
-            ChangeScope scope = Objects.requireNonNull(current());
-            scope.writes = Writes.OF_COMMAND;
-            return scope.undoIfFails(call, /* isBuilt= */ true);
-        });
+        int level = OlderStates.levelOf(command).orElseGet(ChangeScope::levelWithoutNode);
+        return inOwnScope(level, () -> Objects.requireNonNull(current()).undoIfFails(call, /* isBuilt= */ true));
     }
 
     private static <T> T inOwnScope(int libraryLevel, Supplier<T> call) {
@@ -126,17 +117,16 @@ public final class ChangeScope implements Undoable {
     }
 
     /** Runs a command in place of a node, and undoes its writes at once if it fails. */
-    public static <T> T runCommand(StateMachine machine, Command command, Supplier<T> call) {
+    public static <T> T runCommand(Supplier<T> command) {
         ChangeScope scope = current();
         if (scope == null) {
-            return withoutNode(() -> runCommand(machine, command, call));
+            return withoutNode(() -> runCommand(command));
         }
-        TypedState.of(machine).ifPresent(state -> state.join(scope));
-        scope.beginCommand(command);
-        return scope.undoIfFails(call, /* isBuilt= */ false);
+        return scope.undoIfFails(command, /* isBuilt= */ false);
     }
 
     private <T> T undoIfFails(Supplier<T> call, boolean isBuilt) {
+        beginCommand(null);
         try {
             return call.get();
         } catch (CommandFailedException e) {
@@ -185,13 +175,12 @@ public final class ChangeScope implements Undoable {
     }
 
     /** Each command of a batch counts as a change of its own. */
-    void beginCommand(Command command) {
+    void beginCommand(@Nullable Command command) {
         keepWrites();
         writes = Writes.OF_COMMAND;
-        if (firstIndex == 0) {
-            setIndexes(command.index(), command.index());
+        if (command != null) {
+            CommandOwners.set(command, this);
         }
-        CommandOwners.set(command, this);
         threads.next();
     }
 
@@ -213,7 +202,7 @@ public final class ChangeScope implements Undoable {
         return undo();
     }
 
-    void awaitWorkers(Throwable failure, boolean isBuilt) {
+    private void awaitWorkers(Throwable failure, boolean isBuilt) {
         if (hasTypedState) {
             threads.awaitWorkers(failure, isBuilt, hasWritten);
         }
@@ -349,12 +338,7 @@ public final class ChangeScope implements Undoable {
         return undoesWrites();
     }
 
-    /** Whether a built command is undone as a {@link CommandPart}. Called by the runner. A restore runs at the level of its snapshot. */
-    public boolean undoesParts() {
-        return LibraryFeature.UNDONE_COMMANDS.isActiveAt(Math.max(libraryLevel, listedLevel));
-    }
-
-    @Override
+    /** Adds a step. Steps run in reverse order, on the runner. */
     public synchronized void onUndo(Runnable step) {
         if (undoSteps == null) {
             undoSteps = new ArrayList<>();

@@ -36,7 +36,7 @@ final class Reply {
         try {
             Reply reply;
             try {
-                reply = ChangeScope.runCommand(machine, command, () -> returning(machine.apply(command)));
+                reply = ChangeScope.runCommand(() -> returning(machine.apply(command)));
             } catch (CommandFailedException e) {
                 reply = failing(e);
             }
@@ -75,7 +75,7 @@ final class Reply {
     static List<Reply> ofAll(BatchStateMachine machine, List<Command> commands) {
         Reply failure;
         try {
-            Batch batch = new Batch(machine, commands);
+            Batch batch = new Batch(commands);
             List<byte[]> results = machine.applyAll(batch);
             Transactions.commit(machine);
             if (results != null && results.size() + batch.failed.size() == commands.size()) {
@@ -93,12 +93,10 @@ final class Reply {
 
     /** Records the commands that fail in {@link #forEach}, and goes on as a node's batch does. */
     private static final class Batch extends AbstractList<Command> {
-        private final StateMachine machine;
         private final List<Command> commands;
         private final SortedMap<Integer, Reply> failed = new TreeMap<>();
 
-        Batch(StateMachine machine, List<Command> commands) {
-            this.machine = machine;
+        Batch(List<Command> commands) {
             this.commands = commands;
         }
 
@@ -118,7 +116,7 @@ final class Reply {
                 try {
                     if (!failed.containsKey(offset)) {
                         Command command = get(offset);
-                        var unused = ChangeScope.runCommand(machine, command, () -> {
+                        var unused = ChangeScope.runCommand(() -> {
                             action.accept(command);
                             return command;
                         });
