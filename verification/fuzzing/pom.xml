@@ -45,7 +45,7 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
-      <artifactId>raft-testkit</artifactId>
+      <artifactId>simulations</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -94,14 +94,15 @@ final class PagesTest {
     }
 
     @Test
-    @DisplayName("define exactly the invariant codes that the testkit reports")
+    @DisplayName("define exactly the invariant codes that the simulator reports")
     void invariantsAreDefined() throws IOException {
         Path root = SourceFile.reactorRoot();
         Set<String> reported = Stream.concat(
                         sources("main").stream(),
                         sources("test").stream()
                                 .filter(source -> source.getParent().endsWith("membership")))
-                .filter(source -> source.startsWith(root.resolve("raft-testkit")))
+                .filter(source -> source.startsWith(root.resolve("raft-testkit"))
+                        || source.startsWith(root.resolve("verification/simulations")))
                 .flatMap(source -> matches(REPORTED_INVARIANT, source))
                 .collect(Collectors.toSet());
 

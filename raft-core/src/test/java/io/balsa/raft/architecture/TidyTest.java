@@ -50,6 +50,7 @@ final class TidyTest {
             "verification/fixtures",
             "verification/fuzzing",
             "verification/node-fixtures",
+            "verification/simulations",
             "benchmarks",
             "benchmarks/peers");
 
@@ -59,11 +60,7 @@ final class TidyTest {
 
     /** One that is no longer needed fails its rule, so this list only gets shorter. */
     private static final List<Exemption> EXEMPTIONS = List.of(
-            new Exemption("printing", "event/StreamLines.java", "a log of events that users want on their console"),
-            new Exemption(
-                    "printing",
-                    "testkit/cli/TestkitMain.java",
-                    "a command line, which ends its process with an exit code"));
+            new Exemption("printing", "event/StreamLines.java", "a log of events that users want on their console"));
 
     private static final List<SourceFile> MAIN = SourceFile.ofAllModules("src/main/java");
     private static final List<SourceFile> TESTS = SourceFile.ofAllModules("src/test/java");

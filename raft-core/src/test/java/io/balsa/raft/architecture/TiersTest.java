@@ -61,8 +61,11 @@ class TiersTest {
         PathMatcher realTime = FileSystems.getDefault().getPathMatcher("glob:{" + listed + "}");
         Pattern realClock = Pattern.compile("import .*\\b(RaftCluster|Awaitility)\\b");
 
-        try (Stream<Path> files = Files.walk(SourceFile.reactorRoot().resolve("raft-testkit/src/test/java"))) {
-            assertThat(files.filter(file -> file.toString().endsWith("Test.java"))
+        Path root = SourceFile.reactorRoot();
+        try (Stream<Path> testkit = Files.walk(root.resolve("raft-testkit/src/test/java"));
+                Stream<Path> simulations = Files.walk(root.resolve("verification/simulations/src/test/java"))) {
+            assertThat(Stream.concat(testkit, simulations)
+                            .filter(file -> file.toString().endsWith("Test.java"))
                             .filter(file ->
                                     realClock.matcher(SourceFile.read(file)).find()))
                     .isNotEmpty()

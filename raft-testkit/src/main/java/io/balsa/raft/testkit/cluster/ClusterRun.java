@@ -9,7 +9,6 @@ import io.balsa.raft.testkit.SimulatedDisk;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.coverage.CoverageWatch;
-import io.balsa.raft.testkit.load.FullLinks;
 import io.balsa.raft.testkit.load.Overload;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
 import io.balsa.raft.testkit.oracle.ServerEvents;
@@ -23,8 +22,6 @@ import io.balsa.raft.testkit.workload.OutcomeCounts;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.workload.Workload;
 import io.balsa.raft.testkit.world.Bandwidth;
-import io.balsa.raft.testkit.world.DiskLosses;
-import io.balsa.raft.testkit.world.DiskRollbacks;
 import io.balsa.raft.testkit.world.InformedStores;
 import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
@@ -78,11 +75,6 @@ public final class ClusterRun {
     private boolean checksClients = true;
     private Optional<Watchers> watchers = Optional.empty();
     private Optional<Readers> readers = Optional.empty();
-
-    /** The run of the plan drawn from this seed. */
-    public ClusterRun(long seed) {
-        this(Plan.of(seed));
-    }
 
     public ClusterRun(Plan plan) {
         this(plan, new SeededDecisions(plan), new RegisterWorkload(plan), Optional.empty());
@@ -239,10 +231,7 @@ public final class ClusterRun {
 
     /** Runs until the end or the first violation. */
     public RunResult run() {
-        return run(() -> {
-            runPhases();
-            runScenario();
-        });
+        return run(this::runPhases);
     }
 
     /** Runs the faults, the recovery and the final checks. */
@@ -296,58 +285,6 @@ public final class ClusterRun {
                 workload.ledger().outcomes(),
                 coverage,
                 violation);
-    }
-
-    /** For some seeds, also runs a scripted scenario, such as an upgrade, in a second run. Runs with a user's workload skip this. */
-    private void runScenario() {
-        if (!(workload instanceof RegisterWorkload)) {
-            return;
-        }
-        try {
-            runScenario(Optional.empty());
-        } catch (Violation found) {
-            if (trace.isPresent()) {
-                runScenario(trace); // repeat it with tracing; passing scenarios are not traced
-            }
-            throw found;
-        }
-    }
-
-    private void runScenario(Optional<Trace> trace) {
-        Draws draws = Draws.stream(plan.seed(), "lifecycle");
-        if (selfManagement.isPresent()) {
-            if (draws.chance(DiskLosses.SHARE)) {
-                world.addToHash(new LastCopyScenario(plan.seed(), trace).run(coverage));
-            }
-        } else if (witnesses.isPresent()) {
-            if (draws.chance(0.3)) {
-                new WitnessScenario(plan.seed(), trace, coverage).run();
-            }
-        } else if (draws.chance(0.1)) {
-            new HistoryScenario(plan.seed(), trace).run(coverage);
-        } else if (draws.chance(0.06)) {
-            new UpgradeScenario(plan.seed(), trace).run(coverage);
-        } else if (plan.has(Trait.DURABLE) && draws.chance(0.4)) {
-            new DatabaseScenario(plan.seed(), trace, coverage).run();
-        } else if (draws.chance(0.05)) {
-            new LostMajorityScenario(plan.seed(), trace).run(coverage);
-        } else if (draws.chance(0.2)) {
-            new LostDisksScenario(plan.seed(), trace).run(coverage);
-        } else if (draws.chance(0.08)) {
-            new WaitingChangeScenario(plan.seed(), trace).run(coverage);
-        } else if (draws.chance(DiskRollbacks.SHARE)) {
-            new RollbackScenario(plan.seed(), trace).run(coverage);
-        } else if (draws.chance(0.05)) {
-            new SlowRestoreScenario(plan.seed(), trace).run(coverage);
-        } else if (draws.chance(0.08)) {
-            new FullDisksScenario(plan.seed(), trace).run(coverage);
-        }
-        if (plan.has(Trait.THIN_LINKS) && selfManagement.isEmpty() && witnesses.isEmpty()) {
-            new FullLinksScenario(new ScriptedRun(FullLinks.plan(plan.seed(), /* windows= */ 1), trace)).run(coverage);
-        }
-        if (LevelScenario.follows(plan)) {
-            new LevelScenario(plan, trace, coverage).run();
-        }
     }
 
     private void countOutcomes(OutcomeCounts outcomes) {

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
- * The state machine of a {@link ScriptedRun}. It lists the script's commands and the level changes, and passes the commands of the
+ * The state machine of a {@code ScriptedRun}. It lists the script's commands and the level changes, and passes the commands of the
  * simulated clients on to the workload's state machine.
  */
 final class Journal implements StateMachine {

@@ -8,8 +8,8 @@
  * directory, so a wiped server gets a new one. Codes such as L4 name the invariants listed in
  * {@code docs/internals/invariants.md}.
  *
- * <p>A plan may make the nodes self-managed, which adds {@link io.balsa.raft.testkit.cluster.SelfManagement}. The classes named
- * {@code ...Scenario} drive a run step by step, through {@link io.balsa.raft.testkit.cluster.ScriptedRun}.
+ * <p>A plan may make the nodes self-managed, which adds {@link io.balsa.raft.testkit.cluster.SelfManagement}. The module
+ * {@code verification/simulations} adds the classes named {@code ...Scenario} to this package, which drive a run step by step.
  */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.testkit.cluster;

@@ -2,25 +2,20 @@ package io.balsa.raft.compatibility.names;
 
 import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.examples.kvstore.KvStoreMain;
-import io.balsa.raft.testkit.cli.TestkitMain;
-import java.lang.reflect.Method;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Every command of the three programs, with its aliases, flags and number of parameters. A flag with a value ends in {@code =}. */
+/** Every command of the two programs, with its aliases, flags and number of parameters. A flag with a value ends in {@code =}. */
 final class Flags {
 
     private Flags() {}
 
-    static NameList collect() throws ReflectiveOperationException {
+    static NameList collect() {
         NameList list = new NameList();
         add("balsa", BalsaMain.commandLine(), list);
         add("kvstore", KvStoreMain.commandLine(), list);
-        Method testkit = TestkitMain.class.getDeclaredMethod("commandLine");
-        testkit.setAccessible(true);
-        add("raft-testkit", (CommandLine) testkit.invoke(null), list);
         return list;
     }
 

@@ -17,10 +17,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisplayName("BundledTermsIT: An executable jar")
 final class BundledTermsIT {
 
-    private static final String TESTKIT = "../../raft-testkit/target/raft-testkit.jar";
+    private static final String CLI = "../../raft-cli/target/balsa.jar";
 
     @ParameterizedTest
-    @ValueSource(strings = {"../../raft-examples/target/kvstore.jar", "../../raft-cli/target/balsa.jar", TESTKIT})
+    @ValueSource(
+            strings = {"../../raft-examples/target/kvstore.jar", CLI, "../../raft-testkit/target/raft-testkit.jar"})
     @DisplayName("has the terms and the Maven metadata of each library in it")
     void declaresItsLibraries(String jar) throws IOException {
         assertThat(BundledTerms.problemsOf(Path.of(jar))).isEmpty();
@@ -29,7 +30,7 @@ final class BundledTermsIT {
     @Test
     @DisplayName("fails the check with a new library, a relocated library, a lost licence or lost metadata")
     void findsWhatIsUndeclared(@TempDir Path directory) throws IOException {
-        Path copy = Files.copy(Path.of(TESTKIT), directory.resolve("copy.jar"));
+        Path copy = Files.copy(Path.of(CLI), directory.resolve("copy.jar"));
         try (FileSystem jar = FileSystems.newFileSystem(copy)) {
             Files.createFile(Files.createDirectories(jar.getPath("org/example")).resolve("New.class"));
             Files.createFile(
