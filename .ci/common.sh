@@ -69,28 +69,19 @@ modules() {
     sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$1/pom.xml"
 }
 
-# libraries TREE: prints the directory of each module that the BOM lists. Older baselines keep the BOM at the top level.
+# libraries TREE: prints the directory of each module that the BOM lists.
 libraries() {
-    local module bom
-    bom=$(modules "$1" | grep -E '(^|/)raft-bom$')
+    local module
     for module in $(modules "$1"); do
-        if [[ "$module" != "$bom" ]] && grep -qF "<artifactId>${module##*/}<" "$1/$bom/pom.xml"; then
+        if [[ "$module" != */raft-bom ]] && grep -qF "<artifactId>${module##*/}<" "$1/integrations/raft-bom/pom.xml"; then
             echo "$module"
         fi
     done
 }
 
-baselines() {
-    awk 'NF && !/^#/ { print $1 }' .ci/baselines
-}
-
-# Prints the Maven option that gives the compatibility tests the tree of every release, whether it is built or not.
-baselines_option() {
-    local commit trees=
-    for commit in $(baselines); do
-        trees+=${trees:+:}$PWD/target/baselines/$commit
-    done
-    echo "-Dbaselines=$trees"
+# Prints where ".ci/compatibility baseline" builds the latest release.
+baseline_tree() {
+    echo "$PWD/target/baselines/$(<.ci/baseline)"
 }
 
 # copy_sources DIRECTORY [PATH...]: copies the files that git does not ignore.

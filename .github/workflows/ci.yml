@@ -26,7 +26,7 @@ jobs:
 
       - uses: actions/checkout@v6
         with:
-          fetch-depth: 0 # the compatibility gate builds the released commits
+          fetch-depth: 0 # the compatibility gate builds the latest release
 
       - uses: actions/setup-java@v5
         with:

@@ -11,7 +11,7 @@
 
   <artifactId>compatibility</artifactId>
   <name>Balsa compatibility tests</name>
-  <description>Tests of this build against released ones; .ci/compatibility runs them</description>
+  <description>Tests of this build against the latest release, and against the data of every release; .ci/compatibility runs them</description>
 
   <properties>
     <!-- Only tests, so there is nothing to publish. -->
@@ -105,6 +105,27 @@
                   <groupId>tools.jackson.core</groupId>
                   <artifactId>jackson-databind</artifactId>
                   <version>3.0.0</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- ReleasedApiIT runs it as a program, which keeps its libraries off the class path of the drivers. -->
+            <id>japicmp</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.github.siom79.japicmp</groupId>
+                  <artifactId>japicmp</artifactId>
+                  <version>0.26.1</version>
+                  <classifier>jar-with-dependencies</classifier>
+                  <destFileName>japicmp.jar</destFileName>
                 </artifactItem>
               </artifactItems>
             </configuration>

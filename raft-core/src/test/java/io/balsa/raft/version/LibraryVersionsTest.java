@@ -109,13 +109,16 @@ final class LibraryVersionsTest {
     }
 
     @Test
-    @DisplayName("numbers this build after the last release")
+    @DisplayName("numbers this build after the baseline, as the changelog does")
     void followsTheLastRelease() throws IOException {
-        long released = Files.readAllLines(Path.of("../.ci/baselines")).stream()
-                .filter(line -> line.matches("[0-9a-f]{40}"))
-                .count();
+        String baseline = Files.readString(Path.of("../.ci/baseline")).substring(0, 8);
 
-        assertThat(Release.name()).as("the property balsa.release in pom.xml").isEqualTo("release " + (released + 1));
+        assertThat(Path.of("../docs/operating/upgrades.md"))
+                .content(UTF_8)
+                .contains("| %d | `%s` |".formatted(Release.number() - 1, baseline));
+        assertThat(Files.readAllLines(Path.of("../CHANGELOG.md")))
+                .filteredOn(line -> line.startsWith("## Release "))
+                .startsWith("## Release " + Release.number());
     }
 
     @Test

@@ -10,9 +10,6 @@ import java.util.TreeMap;
 /** The log time and the pending {@link Alarms} of each group. Both must survive the next restart or upgrade. */
 record AlarmCheck(Map<Integer, Long> times, Map<Integer, Long> alarms) {
 
-    /** For an application without log time. */
-    static final AlarmCheck NONE = new AlarmCheck(Map.of(), Map.of());
-
     private static final int INTERVALS_AHEAD = 3;
 
     /** Sets alarms in every group. The last alarm is due in a second or more. */

@@ -22,10 +22,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** The releases before the fifth leave the commit record in the directory, where it becomes stale. The others read and write it. */
+/** Both versions read and write the commit record. */
 @Tag("compatibility")
 @DisplayName("CommitRecordIT: A server that is upgraded, rolled back, forced there and upgraded again")
 class CommitRecordIT {
@@ -40,15 +39,12 @@ class CommitRecordIT {
 
     private boolean isHost;
 
-    static List<Arguments> cases() throws IOException {
-        return Build.casesExcept(List.of(), Server.Kind.MEMORY_NODE, Server.Kind.HOST);
-    }
-
-    @ParameterizedTest(name = "{1} of {0}")
-    @MethodSource("cases")
+    @ParameterizedTest(name = "{0}")
+    @EnumSource(names = {"MEMORY_NODE", "HOST"})
     @Tag("soak")
     @DisplayName("keeps its data and reports no problem, even if it was contradicted before")
-    void reportsNoProblem(Build release, Server.Kind kind) throws IOException {
+    void reportsNoProblem(Server.Kind kind) throws IOException {
+        Build release = Build.latestRelease();
         isHost = kind == Server.Kind.HOST;
         cluster = new MixedCluster(kind, 1, directory);
         cluster.start(1, release);

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("compatibility")
-@DisplayName("EmbeddedProgramsIT: Given a program that worked in the fourth release, this build")
+@DisplayName("EmbeddedProgramsIT: Given a program that works in the latest release, this build")
 class EmbeddedProgramsIT {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -32,9 +32,9 @@ class EmbeddedProgramsIT {
     @Tag("soak")
     @DisplayName("continues with the release's data, and can be rolled back")
     void continuesWithTheReleasesData(Embedded.Kind kind) throws IOException {
-        run(Build.fourthRelease(), kind, 0);
+        run(Build.latestRelease(), kind, 0);
         run(CURRENT, kind, 1);
-        run(Build.fourthRelease(), kind, 2);
+        run(Build.latestRelease(), kind, 2);
     }
 
     private void run(Build build, Embedded.Kind kind, int earlierRuns) throws IOException {

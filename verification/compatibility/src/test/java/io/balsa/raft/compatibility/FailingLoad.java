@@ -27,20 +27,11 @@ final class FailingLoad {
         void run() throws IOException;
     }
 
-    /** What becomes of a failed command's writes. */
-    private enum Writes {
-        KEPT,
-        KEPT_OR_UNDONE,
-        UNDONE
-    }
-
     private static final int ROUNDS_AROUND_A_STEP = 10;
 
     private final RemoteGroup group;
     private final Map<String, Long> rows = new TreeMap<>();
     private final AtomicLong rounds = new AtomicLong();
-    private volatile Writes expected = Writes.KEPT;
-    private long undone;
     private long lastNumber;
 
     FailingLoad(RemoteGroup group) {
@@ -67,15 +58,6 @@ final class FailingLoad {
         load.join();
     }
 
-    /** Only a command that overlaps the activation may have either effect, and none keeps its writes after one was undone. */
-    void duringActivation(Step activation) throws IOException {
-        during(() -> {
-            expected = Writes.KEPT_OR_UNDONE;
-            activation.run();
-            expected = Writes.UNDONE;
-        });
-    }
-
     /** The lines that {@link LateFailures#ROWS} must return. */
     List<String> rows() {
         return rows.entrySet().stream()
@@ -99,32 +81,24 @@ final class FailingLoad {
     private void runRound() {
         long target = ++lastNumber;
         String opened = propose("open " + target);
-        write("open-", target);
+        write(target);
         assertThat(opened).isEqualTo(result());
 
-        boolean mustBeUndone = expected == Writes.UNDONE || undone > 0;
         assertThatThrownBy(() -> propose("fail " + target))
                 .cause()
                 .isInstanceOfSatisfying(
                         ProposalRefusedException.class,
                         refusal -> assertThat(refusal.reason()).isEqualTo(ProposalRefusedException.Reason.INVALID));
-        boolean mustBeKept = expected == Writes.KEPT;
 
         long probe = ++lastNumber;
         String probed = propose("open " + probe);
-        write("open-", probe);
-        if (mustBeUndone || (!mustBeKept && probed.equals(result()))) {
-            undone++;
-        } else {
-            rows.remove("open-" + target);
-            write("failed-", target);
-        }
+        write(probe);
         assertThat(probed).as("the count and the sum after 'fail %d'", target).isEqualTo(result());
         rounds.incrementAndGet();
     }
 
-    private void write(String prefix, long number) {
-        rows.put(prefix + number, number);
+    private void write(long number) {
+        rows.put("open-" + number, number);
         rows.merge("count", 1L, Long::sum);
         rows.merge("sum", number, Long::sum);
     }

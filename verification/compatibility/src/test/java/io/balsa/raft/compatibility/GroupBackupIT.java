@@ -13,8 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** The host has a group of each kind of database, with log time. */
 @Tag("compatibility")
@@ -32,11 +30,14 @@ class GroupBackupIT {
         restoresAllGroups(Build.latestRelease(), CURRENT);
     }
 
-    @ParameterizedTest(name = "from {0} to {1}")
-    @MethodSource("io.balsa.raft.compatibility.Build#otherPairs")
+    @Test
     @Tag("soak")
-    @DisplayName("does so in the other combinations too")
-    void restoresAllGroups(Build taking, Build restoring) throws IOException {
+    @DisplayName("does so in the other direction too")
+    void releaseRestoresAllGroups() throws IOException {
+        restoresAllGroups(CURRENT, Build.latestRelease());
+    }
+
+    private void restoresAllGroups(Build taking, Build restoring) throws IOException {
         String backup = directory.resolve("backup").toString();
         try (MixedCluster lost = host("lost");
                 MixedCluster restored = host("restored")) {

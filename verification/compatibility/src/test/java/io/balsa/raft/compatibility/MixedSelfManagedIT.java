@@ -16,8 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /** Node 1 runs one version, and nodes 2 and 3 run the other. A client checks throughout that no command is lost or repeated. */
@@ -39,11 +37,14 @@ class MixedSelfManagedIT {
         manageOneCluster(Build.latestRelease(), CURRENT);
     }
 
-    @ParameterizedTest(name = "one of {0}, two of {1}")
-    @MethodSource("io.balsa.raft.compatibility.Build#otherPairs")
+    @Test
     @Tag("soak")
-    @DisplayName("do so in the other combinations too")
-    void manageOneCluster(Build minority, Build majority) throws IOException {
+    @DisplayName("do so in the opposite roles too")
+    void manageOneClusterInOppositeRoles() throws IOException {
+        manageOneCluster(CURRENT, Build.latestRelease());
+    }
+
+    private void manageOneCluster(Build minority, Build majority) throws IOException {
         cluster = new MixedCluster(Server.Kind.MEMORY_NODE, SelfManagedServer.class, SPARE, directory);
         bootstrap(minority, majority);
 

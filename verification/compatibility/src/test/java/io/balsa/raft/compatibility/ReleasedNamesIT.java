@@ -3,6 +3,7 @@ package io.balsa.raft.compatibility;
 import static io.balsa.raft.compatibility.names.NameCollector.RECORDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.compatibility.changes.Excuses;
 import io.balsa.raft.compatibility.names.NameCollector;
 import io.balsa.raft.compatibility.names.NameList;
 import java.io.IOException;
@@ -34,10 +35,10 @@ class ReleasedNamesIT {
 
         return NameCollector.LISTS.stream()
                 .map(list -> DynamicTest.dynamicTest(list, () -> {
-                    NameList released = NameList.read(RECORDED.resolve(list));
+                    NameList released = NameCollector.promised(list);
                     assertThat(released.isEmpty()).isFalse();
                     assertThat(released.missingFrom(NameList.read(current.resolve(list))))
-                            .as("removed or renamed, but listed in %s", RECORDED.resolve(list))
+                            .as("listed in %s, but gone. %s", RECORDED.resolve(list), Excuses.ADVICE)
                             .isEmpty();
                 }));
     }
@@ -52,7 +53,7 @@ class ReleasedNamesIT {
 
     private static void addToRecorded(Path lists) throws IOException {
         for (String list : NameCollector.LISTS) {
-            NameList all = NameList.read(RECORDED.resolve(list));
+            NameList all = NameCollector.promised(list);
             all.addAll(NameList.read(lists.resolve(list)));
             all.write(RECORDED.resolve(list));
         }

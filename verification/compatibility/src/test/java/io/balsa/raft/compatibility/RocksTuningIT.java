@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("compatibility")
-@DisplayName("RocksTuningIT: Given RocksDB options that worked in the second release, this build")
+@DisplayName("RocksTuningIT: Given RocksDB options that the latest release accepts, this build")
 class RocksTuningIT {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -25,31 +25,22 @@ class RocksTuningIT {
     @Test
     @DisplayName("starts a new cluster, with snapshots")
     void startsANewCluster() throws IOException {
-        run(CURRENT, 0, true);
+        run(CURRENT, 0);
 
         assertThat(tablesElsewhere()).isEmpty();
     }
 
     @Test
     @Tag("soak")
-    @DisplayName("continues with the release's data, and takes snapshots once files in other paths are moved")
+    @DisplayName("continues with the release's data, and can be rolled back")
     void continuesWithTheReleasesData() throws IOException {
-        run(Build.secondRelease(), 0, false);
-        run(CURRENT, 1, false);
-        run(Build.secondRelease(), 2, false);
-
-        List<Path> tables = tablesElsewhere();
-        assertThat(tables).isNotEmpty();
-        for (Path table : tables) {
-            Path live = table.getParent().resolveSibling("database").resolve("live");
-            Files.move(table, live.resolve(table.getFileName()));
-        }
-
-        run(CURRENT, 3, true);
+        run(Build.latestRelease(), 0);
+        run(CURRENT, 1);
+        run(Build.latestRelease(), 2);
     }
 
-    private void run(Build build, int count, boolean allTakeSnapshots) throws IOException {
-        List<String> arguments = List.of(directory.toString(), "" + count, "" + allTakeSnapshots);
+    private void run(Build build, int count) throws IOException {
+        List<String> arguments = List.of(directory.toString(), "" + count, /* all take snapshots */ "true");
         try (Program program = new Program(build, directory, TunedRocks.class, arguments)) {
             program.awaitOk();
         }

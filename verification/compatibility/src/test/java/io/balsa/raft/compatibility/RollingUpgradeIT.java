@@ -3,7 +3,6 @@ package io.balsa.raft.compatibility;
 import static io.balsa.raft.compatibility.Build.CURRENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.cli.BalsaMain;
@@ -22,16 +21,14 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * One client of each version keeps its sessions from the first step to the last, so each meets both endpoints. From the third
- * release on, the application uses log time.
+ * One client of each version keeps its sessions from the first step to the last, so each meets both endpoints. The
+ * application uses log time.
  */
 @Tag("compatibility")
 @DisplayName("RollingUpgradeIT: Given a cluster of a release, this build")
@@ -43,30 +40,22 @@ class RollingUpgradeIT {
     @AutoClose
     private MixedCluster cluster;
 
-    private boolean timed;
-
-    static List<Arguments> inCi() throws IOException {
-        return List.of(arguments(Build.latestRelease(), Server.Kind.HOST));
+    @Test
+    @DisplayName("replaces it host by host, and applies each command of old and new clients once")
+    void upgradesHosts() throws IOException {
+        upgradesUnderClients(Server.Kind.HOST);
     }
 
-    static List<Arguments> inSoak() throws IOException {
-        return Build.casesExcept(inCi(), Server.Kind.ROCKSDB_NODE, Server.Kind.HOST);
-    }
-
-    @ParameterizedTest(name = "{1} of {0}")
-    @MethodSource("inSoak")
+    @Test
     @Tag("soak")
-    @DisplayName("replaces the other combinations of release and server too")
-    void upgradesOthers(Build release, Server.Kind kind) throws IOException {
-        upgradesUnderClients(release, kind);
+    @DisplayName("replaces standalone nodes too")
+    void upgradesNodes() throws IOException {
+        upgradesUnderClients(Server.Kind.ROCKSDB_NODE);
     }
 
-    @ParameterizedTest(name = "{1} of {0}")
-    @MethodSource("inCi")
-    @DisplayName("replaces it server by server, and applies each command of old and new clients once")
-    void upgradesUnderClients(Build release, Server.Kind kind) throws IOException {
-        timed = release.hasThirdRelease();
-        cluster = new MixedCluster(kind, timed ? Alarms.class : Server.class, 3, directory);
+    private void upgradesUnderClients(Server.Kind kind) throws IOException {
+        Build release = Build.latestRelease();
+        cluster = new MixedCluster(kind, Alarms.class, 3, directory);
         cluster.bootstrap(release, List.of(release, CURRENT));
         cluster.lead(3);
         runTools();
@@ -82,7 +71,7 @@ class RollingUpgradeIT {
 
         upgrade(1);
         upgrade(2);
-        assertThat(verify()).containsExactly("agrees", "agrees", release.hasThirdRelease() ? "agrees" : "outdated");
+        assertThat(verify()).containsExactly("agrees", "agrees", "agrees");
         if (kind == Server.Kind.HOST) {
             cluster.addGroup(4); // bootstrapped by both versions
         }
@@ -116,7 +105,7 @@ class RollingUpgradeIT {
     private void leadFromSnapshot(int id, Build build) throws IOException {
         cluster.terminate(id);
         cluster.check();
-        AlarmCheck alarms = timed ? AlarmCheck.set(cluster) : AlarmCheck.NONE;
+        AlarmCheck alarms = AlarmCheck.set(cluster);
         Map<Integer, Long> snapshots = cluster.snapshot();
         cluster.start(id, build);
         cluster.awaitSnapshots(id, snapshots);

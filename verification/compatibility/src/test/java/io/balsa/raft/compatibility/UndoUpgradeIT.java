@@ -30,10 +30,9 @@ import tools.jackson.databind.json.JsonMapper;
 /** After each step, {@code balsa verify} must pass, and every server must hold the rows that {@link FailingLoad} expects. */
 @Tag("compatibility")
 @Tag("soak")
-@DisplayName("UndoUpgradeIT: Given a cluster of the seventh release, a command that writes and then fails")
+@DisplayName("UndoUpgradeIT: Given a cluster of the latest release, a command that writes and then fails")
 class UndoUpgradeIT {
 
-    private static final int UNDO_LEVEL = 6;
     private static final List<Integer> SERVERS = List.of(1, 2, 3);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -48,21 +47,15 @@ class UndoUpgradeIT {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(names = {"MEMORY_NODE", "ROCKSDB_NODE"})
-    @DisplayName(
-            "keeps its writes below library level 6, on each build and in each replay, and changes nothing from level 6")
-    void isUndoneOnlyFromLevelSix(Server.Kind kind) throws IOException {
-        Build release = Build.seventhRelease();
+    @DisplayName("changes nothing during an upgrade and a rollback, or in a replay")
+    void isUndoneByBothVersions(Server.Kind kind) throws IOException {
+        Build release = Build.latestRelease();
         bootstrap(kind, release);
 
         replaceAll(CURRENT);
         snapshot();
         replaceAll(release);
         replaceAll(CURRENT);
-
-        assertThat(cluster.libraryLevel(0)).isEqualTo(Build.FIFTH_LEVEL);
-        load.duringActivation(() -> cluster.activate(0, UNDO_LEVEL));
-        assertThat(cluster.libraryLevel(0)).isEqualTo(UNDO_LEVEL);
-        verify();
 
         replayAll();
         load.during(() -> cluster.lead(1));

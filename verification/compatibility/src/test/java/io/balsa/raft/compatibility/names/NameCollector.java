@@ -1,5 +1,7 @@
 package io.balsa.raft.compatibility.names;
 
+import io.balsa.raft.compatibility.changes.Excuses;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +18,11 @@ public final class NameCollector {
             List.of("flags.txt", "routes.txt", "output.txt", "events.txt", "metrics.txt", "spring.txt");
 
     private NameCollector() {}
+
+    /** One of the released lists, without what the changelog excuses. */
+    public static NameList promised(String list) throws IOException {
+        return NameList.read(RECORDED.resolve(list)).without(Excuses.ofThisRelease());
+    }
 
     /** Takes the directory to write to, and prints {@code ok} when it is done. */
     public static void main(String[] args) {
@@ -35,8 +42,8 @@ public final class NameCollector {
         Events.collect(data.resolve("events.log")).write(directory.resolve("events.txt"));
         SpringNames.collect(data).write(directory.resolve("spring.txt"));
 
-        NameList released = NameList.read(RECORDED.resolve("routes.txt"));
-        released.addAll(NameList.read(RECORDED.resolve("output.txt")));
+        NameList released = promised("routes.txt");
+        released.addAll(promised("output.txt"));
         Requests requests = new Requests(deployment, released);
         requests.run("running.txt");
         Metrics.collect(deployment).write(directory.resolve("metrics.txt"));

@@ -1,5 +1,7 @@
 package io.balsa.raft.compatibility.names;
 
+import io.balsa.raft.compatibility.changes.Difference;
+import io.balsa.raft.compatibility.changes.Excuses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,17 +53,32 @@ public final class NameList {
         return names.isEmpty();
     }
 
-    /** Describes the subjects and names that {@code other} lacks. */
-    public List<String> missingFrom(NameList other) {
-        List<String> missing = new ArrayList<>();
+    /** A copy without the subjects and names that the changelog excuses. */
+    public NameList without(Excuses excuses) {
+        NameList kept = new NameList();
+        names.forEach((subject, known) -> {
+            if (!excuses.cover(Difference.ofAll(subject))) {
+                kept.add(
+                        subject,
+                        known.stream()
+                                .filter(name -> !excuses.cover(new Difference(subject, name)))
+                                .toList());
+            }
+        });
+        return kept;
+    }
+
+    /** The subjects and names that {@code other} lacks. */
+    public List<Difference> missingFrom(NameList other) {
+        List<Difference> missing = new ArrayList<>();
         names.forEach((subject, expected) -> {
             SortedSet<String> found = other.names.get(subject);
             if (found == null) {
-                missing.add(subject);
+                missing.add(Difference.ofAll(subject));
             } else {
                 expected.stream()
                         .filter(name -> !found.contains(name))
-                        .forEach(name -> missing.add(subject + ": " + name));
+                        .forEach(name -> missing.add(new Difference(subject, name)));
             }
         });
         return missing;

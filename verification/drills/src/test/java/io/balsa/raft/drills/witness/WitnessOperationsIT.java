@@ -25,8 +25,6 @@ import org.junit.jupiter.api.Test;
 @DisplayName("WitnessOperationsIT: A witness")
 class WitnessOperationsIT extends WitnessedGroup {
 
-    private static final int LAST_RELEASE_WITHOUT_WITNESSES = 7;
-
     @Test
     @DisplayName("shortens its log, follows an activation, and serves no request itself")
     void steady() throws Exception {
@@ -167,20 +165,16 @@ class WitnessOperationsIT extends WitnessedGroup {
     }
 
     @Test
-    @DisplayName("keeps its whole log under a leader of release 7, which cannot start from its store")
+    @DisplayName(
+            "drops its log, returns after a wipe and carries a failover beside full replicas of the latest release")
     void earlierRelease() throws Exception {
-        String trees =
-                Objects.requireNonNull(System.getProperty("baselines"), "no baselines: run scripts/soak witness");
-        String tree = trees.split(File.pathSeparator, -1)[LAST_RELEASE_WITHOUT_WITNESSES - 1];
+        String tree = Objects.requireNonNull(System.getProperty("baseline"), "no baseline: run scripts/soak witness");
         fullClassPath = Path.of(tree, "raft-examples/target/kvstore.jar")
                 + File.pathSeparator
                 + Path.of("target/test-classes").toAbsolutePath();
         boot();
 
-        writes.write(5_000);
-
-        awaitReport(WITNESS, "reports its held log", report -> report.has(Kind.WITNESS));
-        assertThat(node(WITNESS).number("first-index")).isEqualTo(1);
+        writeUntilDropped(WITNESS, 1_000);
         killAndWipe(WITNESS);
         start(WITNESS);
         awaitVoters(1, 2, WITNESS);
@@ -189,7 +183,7 @@ class WitnessOperationsIT extends WitnessedGroup {
         awaitVoters(1, 2, WITNESS);
         assertNothingLost(1, 2);
         kill(WITNESS);
-        assertThat(refusalToStartAs(Role.FULL, WITNESS)).contains("section 7");
+        assertThat(refusalToStartAs(Role.FULL, WITNESS)).contains("has the store of a witness");
     }
 
     @Test
