@@ -43,7 +43,6 @@ final class CommandLineTest {
     @DisplayName("parses the options of each benchmark command")
     @ValueSource(
             strings = {
-                "open-loop --rate 1000,2000",
                 "cluster --load async,blocking:64,callbacks,open:10_000 --seconds 1.5 --warmup 0.25",
                 "remote --load blocking --growing --json out.json",
                 "reads --policy linearizable,lease,local",
@@ -55,13 +54,10 @@ final class CommandLineTest {
                 "queries --stores table,sqlite,rocksdb --load scans,slow-commands,short-queries --rows 1000",
                 "snapshot --state-mib 160 --rate 50",
                 "failover --signal kill,stop",
-                "stalled --concurrency 64",
                 "failover --trials 20 --lease-reads",
                 "groups --parts idle,failover --groups 1,10_000",
                 "groups --parts throughput --load callbacks --no-standalone",
                 "groups --groups 16,1000 --concurrency 1024,16384 --busy 16 --vary-at 1000",
-                "database --state-mib 512,5120",
-                "records --databases sqlite --sessions 0,16",
                 "restart --entries 1000000",
                 "restart --entries 1_000_000"
             })
@@ -97,14 +93,14 @@ final class CommandLineTest {
                 "cluster --build old=src",
                 "remote --load async:4",
                 "cluster --json missing/out.json",
-                "transport --json src",
+                "cluster --json src",
                 "cluster --subjects nobody",
                 "cluster --sync-delay 1",
                 "failover --trials 0",
                 "service --rows 0",
                 "coordination --contenders 1",
                 "coordination --watches 0",
-                "database --state-mib 0",
+                "growth --state-mib 0",
                 "groups --groups 0",
                 "groups --parts busy",
                 "groups --load open",

@@ -23,7 +23,7 @@ final class JmhArgumentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cluster --help", "transport", "groups", "-h", "--help", "clustr", "*"})
+    @ValueSource(strings = {"cluster --help", "failover", "groups", "-h", "--help", "clustr", "*"})
     void commandsHelpAndTyposDoNot(String line) {
         assertThat(Benchmarks.jmhArguments(words(line))).isEmpty();
     }

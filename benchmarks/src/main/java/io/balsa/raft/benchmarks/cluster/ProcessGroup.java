@@ -43,7 +43,6 @@ final class ProcessGroup implements AutoCloseable {
     private final Set<NodeOption> nodeOptions;
     private final List<Integer> ports;
     private final Map<Integer, ChildProcess> processes = new TreeMap<>(); // by id, those that can be talked to
-    private final Map<Integer, ChildProcess> stalled = new TreeMap<>();
 
     /** A group that does not run yet. */
     ProcessGroup(Contender contender, Path dir, ProcessOptions options, Set<NodeOption> nodeOptions)
@@ -337,24 +336,6 @@ final class ProcessGroup implements AutoCloseable {
         return first;
     }
 
-    /** Pauses a follower with SIGSTOP. Its peers are not notified, and continue without it. */
-    void stallFollower() throws IOException, InterruptedException {
-        ChildProcess follower = awaitFollower();
-        int id = idOf(follower);
-        follower.signal("STOP");
-        processes.remove(id);
-        stalled.put(id, follower);
-    }
-
-    /** Resumes the paused followers. */
-    void resumeFollower() throws IOException, InterruptedException {
-        for (ChildProcess process : stalled.values()) {
-            process.signal("CONT");
-        }
-        processes.putAll(stalled);
-        stalled.clear();
-    }
-
     private int idOf(ChildProcess process) {
         return processes.entrySet().stream()
                 .filter(entry -> entry.getValue() == process)
@@ -394,8 +375,6 @@ final class ProcessGroup implements AutoCloseable {
     /** Ends all processes; what they have written stays. */
     @Override
     public void close() {
-        stalled.values().forEach(ChildProcess::destroy); // it could not read that it is to end
-        stalled.clear();
         processes.values().forEach(ChildProcess::close);
         processes.clear();
     }

@@ -110,10 +110,6 @@ public final class Machine {
         return Math.max(0, own.familySeconds() - cpuSecondsOf(measuredPids)) / seconds;
     }
 
-    double busySeconds() {
-        return busySeconds;
-    }
-
     static int cores() {
         return Runtime.getRuntime().availableProcessors();
     }
