@@ -11,7 +11,7 @@ import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.Trace;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -117,17 +117,13 @@ final class ReplayCommand implements Callable<Integer> {
      */
     static Scenario read(Path file) {
         try {
-            return ScenarioText.read(decode(Files.readAllBytes(file)));
+            return ScenarioText.read(Files.readString(file));
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException(file + " is not valid UTF-8; save it as UTF-8", e);
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read " + file + ": " + e, e);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(file + ", " + e.getMessage(), e);
         }
-    }
-
-    /** Windows writes a byte order mark, or UTF-16. A malformed byte becomes U+FFFD, so a comment may be in any encoding. */
-    private static String decode(byte[] bytes) {
-        boolean isUtf16 = bytes.length > 0 && (bytes[0] == (byte) 0xFF || bytes[0] == (byte) 0xFE);
-        return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replace("\uFEFF", "");
     }
 }

@@ -28,7 +28,7 @@ import java.util.TreeMap;
  * A {@code strike} is a scheduled fault, an {@code errand} an admin action, a {@code step} a client request, and a
  * {@code fate} the loss, delay or duplication of one message. {@code chance} gives the seed for the line's random
  * details. {@code MOMENT} is an errand's {@link Trigger}, and {@code within} the longest delay of the fault that
- * follows the errand. An omitted option defaults to a value that injects no faults. {@code expects} names the invariant
+ * follows the errand. Only {@code seed} is required: other options default to no faults. {@code expects} names the invariant
  * that the scenario violates, or violated before the bug was fixed.
  */
 public final class ScenarioText {
@@ -60,6 +60,7 @@ public final class ScenarioText {
     private final SortedMap<MessageKey, Fate> fates = new TreeMap<>();
     private Options options = Options.faultFree(0);
     private String invariant = "";
+    private boolean hasSeed;
 
     private ScenarioText() {}
 
@@ -129,13 +130,13 @@ public final class ScenarioText {
     // --- reading ---
 
     /**
-     * Parses a scenario.
+     * Parses a scenario. A leading byte order mark counts as white space.
      *
-     * @throws IllegalArgumentException if a line is invalid; the message names it
+     * @throws IllegalArgumentException if a line is invalid, which the message names, or if the seed is missing
      */
     public static Scenario read(String text) {
         ScenarioText reader = new ScenarioText();
-        List<String> lines = text.lines().toList();
+        List<String> lines = text.replaceFirst("^\uFEFF", " ").lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             try {
                 reader.readLine(lines.get(i).strip());
@@ -143,6 +144,9 @@ public final class ScenarioText {
                 throw new IllegalArgumentException(
                         "line " + (i + 1) + ", '" + lines.get(i) + "': " + e.getMessage(), e);
             }
+        }
+        if (!reader.hasSeed) {
+            throw new IllegalArgumentException("no scenario found: the line 'seed = N' is missing");
         }
         reader.scheduledFaults.sort(Comparator.comparingLong(ScheduledFault::atNanos));
         reader.adminActions.sort(Comparator.comparingLong(AdminAction::atNanos));
@@ -181,6 +185,7 @@ public final class ScenarioText {
             invariant = value;
         } else {
             options = options.with(key, value);
+            hasSeed |= key.equals("seed");
         }
     }
 

@@ -3,6 +3,7 @@ package io.balsa.raft.testkit.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.host.HostRun;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.sweep.Failure;
@@ -55,6 +56,16 @@ class CommandLineTest {
         assertThat(lines().get(0)).contains("sweep --from 40 --count 6");
         assertThat(lines()).anyMatch(line -> line.startsWith("seed 45: hash "));
         assertThat(out.toString()).contains("not simulated").contains("elections won");
+    }
+
+    @Test
+    @DisplayName("runs hosts with embedded clients if asked, as the tests do")
+    void embeddedClients() {
+        assertThat(run("replay", "--hosts", "--embedded-clients", "--seed", "1")).isZero();
+        assertThat(run("replay", "--embedded-clients", "--seed", "1")).isEqualTo(2);
+
+        assertThat(lines()).endsWith(Findings.line(HostRun.run(1)));
+        assertThat(err.toString()).contains("--embedded-clients needs --hosts");
     }
 
     @Test
@@ -121,14 +132,37 @@ class CommandLineTest {
         assertThat(err.toString()).contains("bad.scenario, line 2, 'chaos = soon'");
     }
 
-    @ParameterizedTest(name = "{0}")
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "ISO-8859-1"})
-    @DisplayName("reads a scenario with a byte order mark, or with a comment in Latin-1")
-    void readsAFileAsEditorsSaveIt(Charset charset, @TempDir Path folder) throws IOException {
-        String mark = charset.name().startsWith("UTF") ? "\uFEFF" : "";
-        Path file = Files.writeString(folder.resolve("a.scenario"), mark + "seed = 17\r\n# f\u00fcr\r\n", charset);
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\uFEFF"})
+    @DisplayName("reads a scenario in UTF-8, with or without a byte order mark")
+    void readsUtf8(String mark, @TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("a.scenario"), mark + "seed = 17\r\n# f\u00fcr\r\n");
 
         assertThat(ReplayCommand.read(file).plan().seed()).isEqualTo(17);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM", "ISO-8859-1"})
+    @DisplayName("refuses a scenario in another encoding, and names the remedy")
+    void refusesOtherEncodings(Charset charset, @TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("a.scenario"), "seed = 17\r\n# f\u00fcr\r\n", charset);
+
+        assertThat(run("replay", file.toString())).isEqualTo(2);
+
+        assertThat(err.toString()).contains(file + " is not valid UTF-8; save it as UTF-8");
+        assertThat(out.toString()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\uFEFF", " \n\n", "# seed = 1\n", "expects = S1\n"})
+    @DisplayName("refuses an empty scenario")
+    void refusesAnEmptyScenario(String text, @TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("empty.scenario"), text);
+
+        assertThat(run("replay", file.toString())).isEqualTo(2);
+
+        assertThat(err.toString()).contains("empty.scenario", "'seed = N' is missing");
+        assertThat(out.toString()).isEmpty();
     }
 
     @Test
