@@ -9,5 +9,4 @@ module io.balsa.raft.testkit {
     exports io.balsa.raft.testkit;
     exports io.balsa.raft.testkit.conformance;
     exports io.balsa.raft.testkit.junit;
-    exports io.balsa.raft.testkit.linearizability;
 }

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.balsa.raft.remote.http.JdkExchange;
 import io.balsa.raft.remote.http.Response;
+import io.balsa.raft.remote.routing.JdkExchange;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

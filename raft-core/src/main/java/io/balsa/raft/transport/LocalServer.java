@@ -1,5 +1,6 @@
 package io.balsa.raft.transport;
 
+import io.balsa.raft.address.AddressBook;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;

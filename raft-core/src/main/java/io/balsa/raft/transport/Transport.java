@@ -123,8 +123,8 @@ public interface Transport extends AutoCloseable {
     /**
      * Sets the address at which peers reach this server. The transport passes the address to the peers that it sends
      * to, so that they can reply even if they missed the membership change that added or moved this server. A transport
-     * must accept an advertised address only from the authenticated peer that owns it; {@link AddressBook} does the
-     * bookkeeping.
+     * must accept an advertised address only from the authenticated peer that owns it. Dial the membership's
+     * address first, and switch between the two after each failure, because either can be stale.
      *
      * <p>Called after {@link #start}, once the address is known and whenever it changes. Never throws for an unusable
      * address. The default does nothing, which suffices only for a transport that can reply to any sender by other means.

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.CorruptionException;
-import io.balsa.raft.testkit.SimulatedDisk.Crash;
-import io.balsa.raft.testkit.SimulatedDisk.Faults;
-import io.balsa.raft.testkit.SimulatedDisk.Rot;
 import io.balsa.raft.testkit.StorageScenario.Recovered;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.testkit.disk.SimulatedDisk.Crash;
+import io.balsa.raft.testkit.disk.SimulatedDisk.Faults;
+import io.balsa.raft.testkit.disk.SimulatedDisk.Rot;
+import io.balsa.raft.testkit.draws.Draws;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;

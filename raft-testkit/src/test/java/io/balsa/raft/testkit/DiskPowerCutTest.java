@@ -2,9 +2,11 @@ package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.testkit.SimulatedDisk.Crash;
-import io.balsa.raft.testkit.SimulatedDisk.PowerCut;
 import io.balsa.raft.testkit.StorageScenario.Recovered;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.testkit.disk.SimulatedDisk.Crash;
+import io.balsa.raft.testkit.disk.SimulatedDisk.PowerCut;
+import io.balsa.raft.testkit.draws.Draws;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;

@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit;
 
-import io.balsa.raft.testkit.SimulatedDisk.Faults;
-import io.balsa.raft.testkit.SimulatedDisk.Operation;
-import io.balsa.raft.testkit.SimulatedDisk.PowerCut;
+import io.balsa.raft.testkit.disk.SimulatedDisk.Faults;
+import io.balsa.raft.testkit.disk.SimulatedDisk.Operation;
+import io.balsa.raft.testkit.disk.SimulatedDisk.PowerCut;
 import java.io.IOException;
 import java.util.OptionalDouble;
 

@@ -11,6 +11,8 @@ import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.testkit.draws.Draws;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;

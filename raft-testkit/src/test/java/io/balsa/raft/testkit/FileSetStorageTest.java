@@ -22,6 +22,7 @@ import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

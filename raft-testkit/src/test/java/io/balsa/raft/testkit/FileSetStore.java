@@ -17,6 +17,8 @@ import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.DiskFile;
 import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.testkit.draws.Draws;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

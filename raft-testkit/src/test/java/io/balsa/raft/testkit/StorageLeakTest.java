@@ -11,6 +11,7 @@ import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

@@ -10,6 +10,8 @@ import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.testkit.draws.Draws;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

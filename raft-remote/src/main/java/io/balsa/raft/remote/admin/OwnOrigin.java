@@ -2,7 +2,7 @@ package io.balsa.raft.remote.admin;
 
 import io.balsa.raft.remote.http.Exchange;
 import io.balsa.raft.remote.http.HttpProblem;
-import io.balsa.raft.remote.http.Router;
+import io.balsa.raft.remote.routing.Router;
 import java.net.URI;
 import java.util.regex.Pattern;
 

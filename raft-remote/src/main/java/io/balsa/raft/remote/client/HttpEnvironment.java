@@ -1,13 +1,13 @@
 package io.balsa.raft.remote.client;
 
 import io.balsa.raft.async.SessionQueues;
-import io.balsa.raft.remote.http.Router;
 import io.balsa.raft.remote.io.HeapBufferPool;
 import io.balsa.raft.remote.io.OutOfMemoryLog;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.ReplyDecoder;
 import io.balsa.raft.remote.protocol.WatchBatch;
+import io.balsa.raft.remote.routing.Router;
 import io.balsa.raft.runtime.request.Patience;
 import java.io.EOFException;
 import java.net.URI;

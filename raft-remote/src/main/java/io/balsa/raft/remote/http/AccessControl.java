@@ -148,8 +148,11 @@ public final class AccessControl {
         return new Caller(grant.name, rights, rule);
     }
 
-    /** Whether the caller is identified by a certificate that may have expired by the connection's next request (ADR 165). */
-    boolean needsNewHandshake(Exchange exchange) {
+    /**
+     * Whether the caller is identified by a certificate that may have expired by the connection's next request. A server then closes
+     * the connection after its response.
+     */
+    public boolean needsNewHandshake(Exchange exchange) {
         return !grants.isEmpty()
                 && exchange.header("Authorization").isEmpty()
                 && exchange.certificate()

@@ -5,8 +5,7 @@
  *
  * <p><b>Advanced:</b> add your own operation as a {@link io.balsa.raft.remote.http.Route}, which turns a
  * {@link io.balsa.raft.remote.http.Request} into a {@link io.balsa.raft.remote.http.Response} or throws an
- * {@link io.balsa.raft.remote.http.HttpProblem}. {@link io.balsa.raft.remote.http.Router} and
- * {@link io.balsa.raft.remote.http.JdkExchange} are parts of the endpoint, which applications should not need.
+ * {@link io.balsa.raft.remote.http.HttpProblem}.
  *
  * <p><b>SPI:</b> implement {@link io.balsa.raft.remote.http.Exchange} to mount an endpoint in another HTTP server.
  */

@@ -5,13 +5,11 @@ import com.sun.net.httpserver.HttpHandler;
 import io.balsa.raft.remote.admin.OwnOrigin;
 import io.balsa.raft.remote.admin.json.Reply;
 import io.balsa.raft.remote.http.Exchange;
-import io.balsa.raft.remote.http.JdkExchange;
 import io.balsa.raft.remote.http.Response;
+import io.balsa.raft.remote.routing.JdkExchange;
+import io.balsa.raft.remote.routing.PageResponses;
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -23,24 +21,6 @@ import tools.jackson.databind.json.JsonMapper;
 public final class LivePage implements HttpHandler {
 
     private static final int MOST_ORDER_BYTES = 64 << 10;
-
-    /** Nothing is fetched from elsewhere, nothing runs that did not come from here, and no other page can frame this one. */
-    private static final String POLICY =
-            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
-                    + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
-
-    private static final Set<String> FILES = Set.of(
-            "index.html",
-            "host.html",
-            "style.css",
-            "icon.svg",
-            "page.js",
-            "host.js",
-            "cluster.js",
-            "diagram.js",
-            "logs.js",
-            "charts.js",
-            "events.js");
 
     private final JsonMapper mapper = new JsonMapper();
     private final LiveStream stream;
@@ -77,7 +57,7 @@ public final class LivePage implements HttpHandler {
     /** For other servers: the response for a name below the page's path. Sending the event stream blocks until it ends. */
     public Response respond(Exchange exchange, String name) throws IOException {
         return switch (exchange.method()) {
-            case "GET" -> name.equals("stream") ? stream.open(() -> {}) : file(name);
+            case "GET" -> name.equals("stream") ? stream.open(() -> {}) : PageResponses.file(name);
             case "POST" -> takeOrder(exchange, name);
             default -> Response.error(405, "allowed methods: GET, POST");
         };
@@ -101,25 +81,6 @@ public final class LivePage implements HttpHandler {
                 "raft-live-browser");
         thread.setDaemon(true);
         thread.start();
-    }
-
-    static Response file(String requested) throws IOException {
-        String name = requested.isEmpty() ? "index.html" : requested;
-        if (!FILES.contains(name)) {
-            return Response.error(404, "there is no such page");
-        }
-        String type = switch (name.substring(name.indexOf('.'))) {
-            case ".html" -> "text/html; charset=utf-8";
-            case ".css" -> "text/css; charset=utf-8";
-            case ".svg" -> "image/svg+xml";
-            default -> "text/javascript; charset=utf-8";
-        };
-        try (InputStream file = Objects.requireNonNull(LivePage.class.getResourceAsStream(name), name)) {
-            return Response.of(200, type, file.readAllBytes())
-                    .with("Content-Security-Policy", POLICY)
-                    .with("Referrer-Policy", "no-referrer")
-                    .with("Cache-Control", "no-cache");
-        }
     }
 
     private Response takeOrder(Exchange exchange, String name) throws IOException {

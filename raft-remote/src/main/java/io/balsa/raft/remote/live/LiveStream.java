@@ -1,6 +1,7 @@
 package io.balsa.raft.remote.live;
 
 import io.balsa.raft.remote.http.Response;
+import io.balsa.raft.remote.routing.PageResponses;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -18,7 +19,6 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class LiveStream implements AutoCloseable {
 
-    static final int MOST_BROWSERS = 16;
     private static final int RECENT_EVENTS = 80;
 
     private final JsonMapper mapper = new JsonMapper();
@@ -67,25 +67,20 @@ public final class LiveStream implements AutoCloseable {
     }
 
     /** A response that lasts until its browser leaves. {@code onEnd} runs then, or at once if the browser is refused. */
-    Response open(Runnable onEnd) {
+    public Response open(Runnable onEnd) {
         Browser browser = new Browser(gone -> {
             leave(gone);
             onEnd.run();
         });
         if (!admit(browser)) {
             browser.close();
-            return tooManyBrowsers();
+            return PageResponses.tooManyBrowsers();
         }
         return Response.stream("text/event-stream", -1, browser).with("Cache-Control", "no-store");
     }
 
-    static Response tooManyBrowsers() {
-        return Response.error(503, "at most " + MOST_BROWSERS + " browsers can watch")
-                .with("Retry-After", "5");
-    }
-
     private synchronized boolean admit(Browser browser) {
-        if (closed || browsers.size() >= MOST_BROWSERS) {
+        if (closed || browsers.size() >= PageResponses.MOST_BROWSERS) {
             return false;
         }
         states.values().forEach(browser::enqueue);

@@ -1,7 +1,7 @@
 package io.balsa.raft.remote.server;
 
 import io.balsa.raft.remote.http.Exchange;
-import io.balsa.raft.remote.http.Router;
+import io.balsa.raft.remote.routing.Router;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;

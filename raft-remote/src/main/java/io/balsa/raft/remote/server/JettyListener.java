@@ -1,10 +1,10 @@
 package io.balsa.raft.remote.server;
 
 import io.balsa.raft.remote.http.HttpProblem;
-import io.balsa.raft.remote.http.Router;
 import io.balsa.raft.remote.io.HeapBufferPool;
 import io.balsa.raft.remote.io.StagingEndPoint;
 import io.balsa.raft.remote.protocol.WatchBatch;
+import io.balsa.raft.remote.routing.Router;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

@@ -6,8 +6,8 @@ import io.balsa.raft.remote.http.Request;
 import io.balsa.raft.remote.http.Response;
 import io.balsa.raft.remote.http.Right;
 import io.balsa.raft.remote.http.Route;
-import io.balsa.raft.remote.http.Router;
 import io.balsa.raft.remote.protocol.WatchBatch;
+import io.balsa.raft.remote.routing.Router;
 import java.util.Set;
 
 /** Admits watch requests over HTTP, and answers each with a {@link WatchStream}. */

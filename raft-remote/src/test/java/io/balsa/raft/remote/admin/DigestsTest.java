@@ -15,7 +15,7 @@ import io.balsa.raft.remote.http.AccessControl;
 import io.balsa.raft.remote.http.Limits;
 import io.balsa.raft.remote.http.Right;
 import io.balsa.raft.remote.http.Route;
-import io.balsa.raft.remote.http.Router;
+import io.balsa.raft.remote.routing.Router;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

@@ -25,7 +25,7 @@ import io.balsa.raft.runtime.host.HostRuntime;
 import io.balsa.raft.storage.MemoryHostStorage;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.storage.Storage;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.Fate;
 import io.balsa.raft.testkit.plan.NetworkProfile;
 import io.balsa.raft.testkit.world.ServerClock;

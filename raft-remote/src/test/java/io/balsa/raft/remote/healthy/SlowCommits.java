@@ -3,7 +3,7 @@ package io.balsa.raft.remote.healthy;
 import static io.balsa.raft.remote.healthy.Workload.MILLI;
 import static io.balsa.raft.remote.healthy.Workload.SECOND;
 
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 
 /**
  * A database whose commands cost nearly nothing and whose commits take long, and what its callers may suffer. A plain queue would serve

@@ -14,7 +14,7 @@ import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.client.ClientSettings;
 import io.balsa.raft.remote.server.SimulatedEndpoints;
 import io.balsa.raft.runtime.request.Completion;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.balsa.raft.remote.http.Right;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.runtime.request.Patience;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.world.World;
 import java.net.URI;
 import java.util.ArrayList;

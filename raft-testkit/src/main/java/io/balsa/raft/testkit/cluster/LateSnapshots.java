@@ -4,7 +4,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.Message;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.World;
 import java.util.Collection;

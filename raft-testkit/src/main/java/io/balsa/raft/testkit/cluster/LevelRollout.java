@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.workload.Upgrade;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.cluster;
 
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -6,7 +6,7 @@ import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.storage.LogPosition;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import java.util.Objects;

@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Quorums;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.workload.OutcomeCounts;

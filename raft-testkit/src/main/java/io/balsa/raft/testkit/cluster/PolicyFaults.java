@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.cluster;
 
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.PolicyCounter;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.ScheduledFault;
 import java.util.List;

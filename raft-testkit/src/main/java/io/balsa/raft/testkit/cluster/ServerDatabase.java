@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.world.SimulatedCorruption;
 import io.balsa.raft.testkit.world.SimulatedDatabase;

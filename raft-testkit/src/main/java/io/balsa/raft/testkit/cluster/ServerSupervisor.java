@@ -1,11 +1,11 @@
 package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.testkit.Draws;
-import io.balsa.raft.testkit.SimulatedDisk;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.coverage.CoverageWatch;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.ServerEvents;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Fault;

@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.ClientStep;
 import io.balsa.raft.testkit.plan.Decisions;
 import io.balsa.raft.testkit.workload.ClientOperation;

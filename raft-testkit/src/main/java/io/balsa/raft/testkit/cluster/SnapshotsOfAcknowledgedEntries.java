@@ -3,7 +3,7 @@ package io.balsa.raft.testkit.cluster;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.storage.LogPosition;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.World;
 

@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.draws.Draws;
 import java.util.List;
 
 /**

@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.TimeEntries;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.workload.Timers;

@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.testkit.ClientProcess;
 import io.balsa.raft.testkit.ClientRun;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.workload.UserFault;
 import java.time.Duration;

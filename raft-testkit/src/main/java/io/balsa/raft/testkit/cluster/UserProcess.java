@@ -10,7 +10,7 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.testkit.ClientProcess;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.workload.Ledger;
 import io.balsa.raft.testkit.world.ServerClock;
 import io.balsa.raft.testkit.world.World;

@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import java.time.Duration;

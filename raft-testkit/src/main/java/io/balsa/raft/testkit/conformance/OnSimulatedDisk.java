@@ -2,11 +2,11 @@ package io.balsa.raft.testkit.conformance;
 
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.file.Disk;
-import io.balsa.raft.testkit.Draws;
-import io.balsa.raft.testkit.SimulatedDisk;
-import io.balsa.raft.testkit.SimulatedDisk.Crash;
-import io.balsa.raft.testkit.SimulatedDisk.Operation;
-import io.balsa.raft.testkit.SimulatedDisk.PowerCut;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.testkit.disk.SimulatedDisk.Crash;
+import io.balsa.raft.testkit.disk.SimulatedDisk.Operation;
+import io.balsa.raft.testkit.disk.SimulatedDisk.PowerCut;
+import io.balsa.raft.testkit.draws.Draws;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Tests a storage built on {@link Disk} by giving each store its own {@link SimulatedDisk}. This enables the crash and
+ * Tests a storage built on {@link Disk} by giving each store its own simulated disk. This enables the crash and
  * I/O failure checks, but not the multithreaded ones.
  *
  * <pre>{@code

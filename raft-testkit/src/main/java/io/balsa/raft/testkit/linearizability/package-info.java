@@ -1,6 +1,6 @@
 /**
  * Checks linearizability: each operation must appear to take effect at one instant between its invocation and its
- * return (Herlihy and Wing 1990).
+ * return (Herlihy and Wing 1990). Not exported.
  *
  * <p>Record a {@link io.balsa.raft.testkit.linearizability.History}, choose a
  * {@link io.balsa.raft.testkit.linearizability.Model} such as

@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.load;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.load.LoadedGroup.Replica;
 import io.balsa.raft.testkit.world.World;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.plan;
 
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import java.time.Duration;
 
 /** The kind of address at which self-managed nodes reach each other. The times are those of the HTTP transport with default settings. */

@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.plan;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SnapshotConfig;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 
 /**
  * Selects the seeds with {@link Trait#OVERSIZED}, and scales their limits down so that a command of a few kilobytes is oversized. All

@@ -6,7 +6,7 @@ import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.plan;
 
 import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import java.time.Duration;
 import java.util.Locale;
 

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.plan;
 
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.SessionChannel;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionRequest;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import java.util.function.LongSupplier;
 
 /**

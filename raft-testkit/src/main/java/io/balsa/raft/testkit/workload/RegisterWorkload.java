@@ -6,7 +6,7 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.linearizability.RegisterModel;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
 import io.balsa.raft.testkit.oracle.Violation;

@@ -4,7 +4,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.balsa.raft.SessionRetry;
 import io.balsa.raft.UnresolvedCommandException;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionRequest;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.util.ArrayList;
 import java.util.List;

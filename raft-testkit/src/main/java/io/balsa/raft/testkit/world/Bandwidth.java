@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.world;
 
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 
 /**
  * The limits of a link, in one direction.

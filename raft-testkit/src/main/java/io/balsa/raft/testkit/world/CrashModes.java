@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.world;
 
-import io.balsa.raft.testkit.Draws;
-import io.balsa.raft.testkit.SimulatedDisk.Crash;
+import io.balsa.raft.testkit.disk.SimulatedDisk.Crash;
+import io.balsa.raft.testkit.draws.Draws;
 import java.util.List;
 
 /** Draws how much unsynced data survives a crash. */

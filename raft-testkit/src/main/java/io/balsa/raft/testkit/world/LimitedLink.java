@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.world;
 
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import java.util.ArrayDeque;

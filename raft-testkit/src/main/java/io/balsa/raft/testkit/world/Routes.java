@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.Addressing;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.runtime.agent.Clock;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 
 /** A server's monotonic clock, with an arbitrary origin and a constant drift. */
 public final class ServerClock implements Clock {

@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit.world;
 
-import io.balsa.raft.testkit.Draws;
-import io.balsa.raft.testkit.SimulatedDisk;
-import io.balsa.raft.testkit.SimulatedDisk.Operation;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.testkit.disk.SimulatedDisk.Operation;
+import io.balsa.raft.testkit.draws.Draws;
 import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.CorruptStateException;
 import io.balsa.raft.SnapshotWriter;
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.draws.Draws;
 
 /**
  * Corrupts a {@link SimulatedDatabase} while its node runs (P6). The corruption survives restarts, and fails every snapshot's check.

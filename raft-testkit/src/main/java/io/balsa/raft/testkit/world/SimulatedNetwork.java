@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.world;
 
+import io.balsa.raft.address.AddressBook;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
@@ -9,11 +10,10 @@ import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.TimeoutNow;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.Fate;
 import io.balsa.raft.testkit.plan.Fates;
 import io.balsa.raft.testkit.plan.NetworkProfile;
-import io.balsa.raft.transport.AddressBook;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;

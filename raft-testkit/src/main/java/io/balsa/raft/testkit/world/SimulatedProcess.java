@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.storage.StorageException;
-import io.balsa.raft.testkit.Draws;
-import io.balsa.raft.testkit.SimulatedDisk;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.testkit.draws.Draws;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

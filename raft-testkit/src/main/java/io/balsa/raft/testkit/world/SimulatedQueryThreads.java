@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.runtime.agent.QueryThreads;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.message.Message;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -14,7 +14,7 @@ import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.ScriptedCluster;
 import io.balsa.raft.testkit.oracle.ScriptedServers;
 import java.util.List;

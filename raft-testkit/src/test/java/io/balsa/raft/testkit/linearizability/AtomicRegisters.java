@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.linearizability;
 
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.linearizability.RegisterModel.Cas;
 import io.balsa.raft.testkit.linearizability.RegisterModel.Delete;
 import io.balsa.raft.testkit.linearizability.RegisterModel.Get;

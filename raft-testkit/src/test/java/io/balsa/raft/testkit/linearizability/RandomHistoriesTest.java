@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.linearizability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.linearizability.AtomicRegisters.Shape;
 import io.balsa.raft.testkit.linearizability.RegisterModel.Cas;
 import io.balsa.raft.testkit.linearizability.RegisterModel.Get;

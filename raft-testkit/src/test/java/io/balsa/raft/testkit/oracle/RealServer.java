@@ -20,7 +20,7 @@ import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.StoredState;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.SharedFileStorage;
-import io.balsa.raft.testkit.SimulatedDisk;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 

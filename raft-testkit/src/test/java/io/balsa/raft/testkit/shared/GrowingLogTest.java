@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.storage.StorageFullException;
 import io.balsa.raft.storage.StoredState;
-import io.balsa.raft.testkit.Draws;
-import io.balsa.raft.testkit.SimulatedDisk;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.testkit.draws.Draws;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

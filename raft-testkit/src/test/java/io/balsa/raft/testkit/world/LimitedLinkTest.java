@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import java.nio.ByteBuffer;

@@ -2,13 +2,13 @@ package io.balsa.raft.fuzzing;
 
 import io.balsa.raft.coordination.CoordinationTargets;
 import io.balsa.raft.remote.admin.AdminTargets;
-import io.balsa.raft.remote.http.PathTargets;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.ReplyDecoder;
 import io.balsa.raft.remote.protocol.ResultWithHistory;
 import io.balsa.raft.remote.protocol.WatchBatch;
+import io.balsa.raft.remote.routing.PathTargets;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionRefusal;
 import io.balsa.raft.session.SessionRequest;

@@ -77,7 +77,11 @@ final class TextTargets {
                         "type=structured\nlevel=debug\nformat.json=true\nformat.time_format=HH:mm\nformat.add_source=false",
                         "output.file.path=a\noutput.file.max_size=1MiB\noutput.file.max_age=7\noutput.file.max_backups=3",
                         "type=multi\nchildren.type=console\nchildren.output.target=stderr"),
-                setting("scenario", ScenarioText::read, SCENARIO, ScenarioText.write(ScenarioText.read("seed = 0"), "defaults"))
+                setting(
+                                "scenario",
+                                ScenarioText::read,
+                                SCENARIO,
+                                ScenarioText.write(ScenarioText.read("seed = 0"), "defaults"))
                         .allocating(2 << 20), // one number can ask for the largest membership
                 CredentialTargets.secrets(),
                 CredentialTargets.privateKey(),

@@ -23,7 +23,7 @@ import io.balsa.raft.remote.http.Limits;
 import io.balsa.raft.remote.http.Response;
 import io.balsa.raft.remote.http.Right;
 import io.balsa.raft.remote.http.Route;
-import io.balsa.raft.remote.http.Router;
+import io.balsa.raft.remote.routing.Router;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.OutputStream;

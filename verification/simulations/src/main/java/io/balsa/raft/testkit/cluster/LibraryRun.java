@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.cluster;
 
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.load.FullLinks;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Decisions;

@@ -2,9 +2,9 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.world.Trace;

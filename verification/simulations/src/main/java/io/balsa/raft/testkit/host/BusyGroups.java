@@ -3,9 +3,9 @@ package io.balsa.raft.testkit.host;
 import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 
 import io.balsa.raft.RaftStatus;
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.world.Bandwidth;
 import java.util.List;

@@ -5,8 +5,8 @@ import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
 import io.balsa.raft.session.SessionLimits;
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.host.HostClients.RetriedRequest;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.host;
 
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import java.util.BitSet;
 
 /** Decides what happens to the requests and replies between clients and simulated hosts. */

@@ -4,7 +4,7 @@ import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.util.ArrayList;
 import java.util.List;

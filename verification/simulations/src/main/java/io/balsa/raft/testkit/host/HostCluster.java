@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit.host;
 
-import io.balsa.raft.testkit.Draws;
-import io.balsa.raft.testkit.SimulatedDisk;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.coverage.OversizeWatch;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.NetworkProfile;
 import io.balsa.raft.testkit.plan.Plan;

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.host;
 
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.Fate;
 import io.balsa.raft.testkit.plan.Fates;
 import io.balsa.raft.testkit.plan.NetworkProfile;

@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit.host;
 
 import io.balsa.raft.runtime.agent.Hosting;
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.coverage.OversizeCounter;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.load.FullLinks;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;

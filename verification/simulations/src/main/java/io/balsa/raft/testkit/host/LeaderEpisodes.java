@@ -5,8 +5,8 @@ import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftException;
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

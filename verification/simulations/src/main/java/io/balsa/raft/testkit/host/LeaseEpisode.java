@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.host;
 
 import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.ReadEvent;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.host;
 
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.OversizeCounter;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.workload.CommandSizes;

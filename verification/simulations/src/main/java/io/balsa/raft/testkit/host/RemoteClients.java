@@ -10,7 +10,7 @@ import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.client.ClientSettings;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.runtime.request.Completion;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.world.Trace;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.host;
 
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.world.SimulatedCorruption;
 import io.balsa.raft.testkit.world.SimulatedDatabase;
 import java.util.List;

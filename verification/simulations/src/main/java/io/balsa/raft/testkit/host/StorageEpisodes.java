@@ -3,8 +3,8 @@ package io.balsa.raft.testkit.host;
 import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.world.SimulatedDatabase;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.balsa.raft.testkit.world;
 import io.balsa.raft.PipelineConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.util.List;
 import java.util.Optional;

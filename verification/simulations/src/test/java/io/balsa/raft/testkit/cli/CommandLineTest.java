@@ -61,7 +61,8 @@ class CommandLineTest {
     @Test
     @DisplayName("runs hosts with embedded clients if asked, as the tests do")
     void embeddedClients() {
-        assertThat(run("replay", "--hosts", "--embedded-clients", "--seed", "1")).isZero();
+        assertThat(run("replay", "--hosts", "--embedded-clients", "--seed", "1"))
+                .isZero();
         assertThat(run("replay", "--embedded-clients", "--seed", "1")).isEqualTo(2);
 
         assertThat(lines()).endsWith(Findings.line(HostRun.run(1)));

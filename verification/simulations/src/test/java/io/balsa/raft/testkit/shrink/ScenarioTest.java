@@ -3,8 +3,8 @@ package io.balsa.raft.testkit.shrink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.cluster.LibraryRun;
+import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.ActionKind;
 import io.balsa.raft.testkit.plan.NetworkProfile;
 import io.balsa.raft.testkit.plan.OperatorProfile;

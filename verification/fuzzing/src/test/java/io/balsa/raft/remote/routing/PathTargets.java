@@ -1,4 +1,4 @@
-package io.balsa.raft.remote.http;
+package io.balsa.raft.remote.routing;
 
 import io.balsa.raft.fuzzing.Target;
 import java.net.URI;

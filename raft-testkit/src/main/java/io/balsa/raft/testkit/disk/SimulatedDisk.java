@@ -1,7 +1,8 @@
-package io.balsa.raft.testkit;
+package io.balsa.raft.testkit.disk;
 
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.testkit.draws.Draws;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -118,7 +119,7 @@ public final class SimulatedDisk implements Disk {
     public record Rot(String file, long offset) {}
 
     /** An operation on the disk. */
-    interface Step {
+    public interface Step {
         void run() throws IOException;
     }
 
@@ -528,7 +529,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     /** The number of handles and locks that are still open. */
-    int openHandles() {
+    public int openHandles() {
         return openFiles.size() + lockOwners.size();
     }
 

@@ -1,4 +1,4 @@
-package io.balsa.raft.testkit;
+package io.balsa.raft.testkit.disk;
 
 import java.util.Map;
 import java.util.Optional;

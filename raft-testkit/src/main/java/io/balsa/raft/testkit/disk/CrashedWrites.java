@@ -1,5 +1,6 @@
-package io.balsa.raft.testkit;
+package io.balsa.raft.testkit.disk;
 
+import io.balsa.raft.testkit.draws.Draws;
 import java.util.List;
 import java.util.Map;
 

@@ -1,4 +1,4 @@
-package io.balsa.raft.testkit;
+package io.balsa.raft.testkit.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.DiskFile;
 import io.balsa.raft.storage.file.NioDisk;
+import io.balsa.raft.testkit.draws.Draws;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;

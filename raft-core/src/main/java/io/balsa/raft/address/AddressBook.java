@@ -1,4 +1,4 @@
-package io.balsa.raft.transport;
+package io.balsa.raft.address;
 
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
@@ -15,8 +15,8 @@ import java.util.Set;
 /**
  * Chooses the address at which a transport dials each peer.
  *
- * <p>A peer has up to two addresses: the one in this node's membership and the one it {@linkplain Transport#advertise
- * advertises}. Either can be stale, because either node can have missed a membership change. The membership's address is
+ * <p>A peer has up to two addresses: the one in this node's membership and the one it advertises
+ * ({@code Transport.advertise}). Either can be stale, because either node can have missed a membership change. The membership's address is
  * tried first, and each failure switches to the other one.
  *
  * <p>Thread-safe and deterministic. Holds all members and the {@value #MAX_NON_MEMBERS} non-members that were heard
@@ -34,7 +34,7 @@ public final class AddressBook {
     /** Creates an empty address book. */
     public AddressBook() {}
 
-    /** Replaces the addresses from the membership, as given to {@link Transport#members}. */
+    /** Replaces the addresses from the membership, as given to {@code Transport.members}. */
     public synchronized void members(Collection<Member> peers) {
         Map<NodeId, String> before = new HashMap<>(membershipAddresses);
         membershipAddresses.clear();

@@ -1,14 +1,15 @@
-package io.balsa.raft.testkit;
+package io.balsa.raft.testkit.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.storage.file.DiskFile;
-import io.balsa.raft.testkit.SimulatedDisk.Crash;
-import io.balsa.raft.testkit.SimulatedDisk.Faults;
-import io.balsa.raft.testkit.SimulatedDisk.Operation;
-import io.balsa.raft.testkit.SimulatedDisk.PowerCut;
-import io.balsa.raft.testkit.SimulatedDisk.Rot;
+import io.balsa.raft.testkit.disk.SimulatedDisk.Crash;
+import io.balsa.raft.testkit.disk.SimulatedDisk.Faults;
+import io.balsa.raft.testkit.disk.SimulatedDisk.Operation;
+import io.balsa.raft.testkit.disk.SimulatedDisk.PowerCut;
+import io.balsa.raft.testkit.disk.SimulatedDisk.Rot;
+import io.balsa.raft.testkit.draws.Draws;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.balsa.raft.testkit;
+package io.balsa.raft.testkit.disk;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

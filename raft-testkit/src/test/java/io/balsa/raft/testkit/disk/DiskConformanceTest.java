@@ -1,4 +1,4 @@
-package io.balsa.raft.testkit;
+package io.balsa.raft.testkit.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,9 +1,18 @@
-package io.balsa.raft.remote.http;
+package io.balsa.raft.remote.routing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.balsa.raft.remote.http.AccessControl;
+import io.balsa.raft.remote.http.Caller;
+import io.balsa.raft.remote.http.Exchange;
+import io.balsa.raft.remote.http.HttpProblem;
+import io.balsa.raft.remote.http.Limits;
+import io.balsa.raft.remote.http.Request;
+import io.balsa.raft.remote.http.Response;
+import io.balsa.raft.remote.http.Right;
+import io.balsa.raft.remote.http.Route;
 import io.balsa.raft.remote.io.OutOfMemoryLog;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.LargeCommands;

@@ -1,4 +1,4 @@
-package io.balsa.raft.remote.http;
+package io.balsa.raft.remote.routing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,6 +7,13 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.remote.admin.OwnOrigin;
+import io.balsa.raft.remote.http.AccessControl;
+import io.balsa.raft.remote.http.Exchange;
+import io.balsa.raft.remote.http.HttpProblem;
+import io.balsa.raft.remote.http.Limits;
+import io.balsa.raft.remote.http.Response;
+import io.balsa.raft.remote.http.Right;
+import io.balsa.raft.remote.http.Route;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

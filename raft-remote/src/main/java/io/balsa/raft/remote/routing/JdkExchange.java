@@ -1,9 +1,8 @@
-package io.balsa.raft.remote.http;
+package io.balsa.raft.remote.routing;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
-import com.sun.net.httpserver.HttpsParameters;
+import io.balsa.raft.remote.http.Exchange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,25 +12,10 @@ import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /** An {@link Exchange} of the JDK's HTTP server. The mount point is the path of its context. */
 public record JdkExchange(HttpExchange exchange) implements Exchange {
-
-    /** Configures a server for TLS 1.3, with optional client certificates. */
-    public static HttpsConfigurator configurator(SSLContext context) {
-        return new HttpsConfigurator(context) {
-            @Override
-            public void configure(HttpsParameters parameters) {
-                SSLParameters wanted = context.getDefaultSSLParameters();
-                wanted.setProtocols(new String[] {"TLSv1.3"});
-                wanted.setWantClientAuth(true);
-                parameters.setSSLParameters(wanted);
-            }
-        };
-    }
 
     @Override
     public String method() {

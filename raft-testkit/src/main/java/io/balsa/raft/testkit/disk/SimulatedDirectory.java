@@ -1,4 +1,4 @@
-package io.balsa.raft.testkit;
+package io.balsa.raft.testkit.disk;
 
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.io.ForwardingDisk;

@@ -1,4 +1,4 @@
-package io.balsa.raft.transport;
+package io.balsa.raft.address;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

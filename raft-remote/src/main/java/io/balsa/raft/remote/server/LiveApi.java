@@ -1,4 +1,4 @@
-package io.balsa.raft.remote.live;
+package io.balsa.raft.remote.server;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.remote.admin.AddressBook;
@@ -7,6 +7,8 @@ import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Request;
 import io.balsa.raft.remote.http.Response;
 import io.balsa.raft.remote.http.Route;
+import io.balsa.raft.remote.live.ServerPage;
+import io.balsa.raft.remote.routing.PageResponses;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -42,7 +44,7 @@ public final class LiveApi implements AutoCloseable {
                         "GET",
                         ServerPage.PATH + "*",
                         Set.of(),
-                        request -> LivePage.file(request.path().substring(ServerPage.PATH.length()))));
+                        request -> PageResponses.file(request.path().substring(ServerPage.PATH.length()))));
     }
 
     /** For a multi-group host: mounted before {@link #routes}, it shows an overview unless the request names a group. */
@@ -52,14 +54,15 @@ public final class LiveApi implements AutoCloseable {
                 ServerPage.PATH,
                 AdminApi.INSPECT,
                 0,
-                request -> request.parameter("group").isPresent() ? groupPage(request) : LivePage.file("host.html"),
+                request ->
+                        request.parameter("group").isPresent() ? groupPage(request) : PageResponses.file("host.html"),
                 Route.Scope.ANY_GROUPS);
     }
 
     private Response groupPage(Request request) throws IOException {
         request.caller().require(AdminApi.INSPECT, request.group());
         var unused = nodes.apply(request.group()); // the page of a missing group would reconnect forever
-        return LivePage.file("");
+        return PageResponses.file("");
     }
 
     private static Response addSlash(Request request) {
@@ -71,8 +74,8 @@ public final class LiveApi implements AutoCloseable {
         if (closed) {
             return Response.error(503, "this server is stopping");
         }
-        if (open.size() >= LiveStream.MOST_BROWSERS) {
-            return LiveStream.tooManyBrowsers();
+        if (open.size() >= PageResponses.MOST_BROWSERS) {
+            return PageResponses.tooManyBrowsers();
         }
         RaftNode node = nodes.apply(group);
         ServerPage page = ServerPage.start(node, group, addresses);

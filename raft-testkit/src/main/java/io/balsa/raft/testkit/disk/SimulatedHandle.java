@@ -1,7 +1,7 @@
-package io.balsa.raft.testkit;
+package io.balsa.raft.testkit.disk;
 
 import io.balsa.raft.storage.file.DiskFile;
-import io.balsa.raft.testkit.SimulatedDisk.Operation;
+import io.balsa.raft.testkit.disk.SimulatedDisk.Operation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;

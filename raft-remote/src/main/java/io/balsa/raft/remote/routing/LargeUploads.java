@@ -1,4 +1,4 @@
-package io.balsa.raft.remote.http;
+package io.balsa.raft.remote.routing;
 
 import java.util.Optional;
 import java.util.function.LongSupplier;

@@ -1,4 +1,4 @@
-package io.balsa.raft.testkit;
+package io.balsa.raft.testkit.draws;
 
 import java.util.random.RandomGenerator;
 
