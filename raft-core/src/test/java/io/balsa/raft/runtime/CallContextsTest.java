@@ -57,8 +57,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 final class CallContextsTest {
 
-    // The columns: the call, what codecs take it for, the application level, the value format, and whether a change is open.
-    // GROUP is the group's format at its library level. LEVEL is the stable format at that level, and LATEST at the latest level.
+    // The columns: the call, what codecs take it for, the application level, the value format, and whether a change is
+    // open.
+    // GROUP is the group's format at its library level. LEVEL is the stable format at that level, and LATEST at the
+    // latest level.
     private static final String EVERYWHERE = """
             validate       | other   | none | LEVEL  | closed
             applyAll       | entry   | 2    | GROUP  | open
@@ -180,7 +182,12 @@ final class CallContextsTest {
     private byte[] see(String call) {
         String change = ChangeScope.current() == null ? "closed" : "open";
         seen.add(String.join(
-                " | ", call, role(), applicationLevel(), ApplyScope.valueFormat().toString(), change));
+                " | ",
+                call,
+                role(),
+                applicationLevel(),
+                ApplyScope.valueFormat().toString(),
+                change));
         return new byte[1];
     }
 

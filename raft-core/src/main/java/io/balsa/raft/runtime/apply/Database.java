@@ -9,6 +9,7 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.runtime.machine.Corruption;
 import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.runtime.state.SavedState;
@@ -102,10 +103,10 @@ public final class Database {
             machine.open(records::put);
             return records.isEmpty() ? Optional.empty() : Optional.of(journal.read(records));
         } catch (RuntimeException e) {
-            corruptAtOpen = Optional.of(Rebuild.corruptionIn(e).orElseThrow(() -> e));
+            corruptAtOpen = Optional.of(Corruption.in(e).orElseThrow(() -> e));
             return Optional.empty();
         } catch (IOException e) {
-            corruptAtOpen = Rebuild.corruptionIn(e);
+            corruptAtOpen = Corruption.in(e);
             if (corruptAtOpen.isPresent() || parts.options().rebuildState()) {
                 return Optional.empty();
             }

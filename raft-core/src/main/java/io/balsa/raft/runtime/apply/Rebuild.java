@@ -4,6 +4,7 @@ import io.balsa.raft.CorruptStateException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.event.ProblemEvent;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.machine.Corruption;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Map;
@@ -17,8 +18,6 @@ public final class Rebuild {
 
     /** How many rebuilds in a row may fail to remove a fault. More would not help a failing disk. */
     private static final int MAX_ATTEMPTS = 3;
-
-    private static final int MAX_CAUSES = 64;
 
     private enum Stage {
         SOUND,
@@ -51,22 +50,11 @@ public final class Rebuild {
         state.snapshots().reportTo(this::onSnapshotTaken, this::onReadFailed);
     }
 
-    static Optional<CorruptStateException> corruptionIn(Throwable failure) {
-        Throwable cause = failure;
-        for (int i = 0; cause != null && i < MAX_CAUSES; i++) {
-            if (cause instanceof CorruptStateException corrupt) {
-                return Optional.of(corrupt);
-            }
-            cause = cause.getCause();
-        }
-        return Optional.empty();
-    }
-
     /** Returns whether a rebuild follows. If not, the node must stop. */
     boolean onWriteFailed(Throwable failure, long publishedIndex) {
         failedWrites = publishedIndex > failedIndex ? 1 : failedWrites + 1;
         failedIndex = publishedIndex;
-        Optional<CorruptStateException> corrupt = corruptionIn(failure);
+        Optional<CorruptStateException> corrupt = Corruption.in(failure);
         if (corrupt.isEmpty() || failedWrites > MAX_ATTEMPTS) {
             return false;
         }
@@ -77,7 +65,7 @@ public final class Rebuild {
 
     /** A query or a snapshot has failed. Returns whether it met corruption that a rebuild will remove. */
     boolean onReadFailed(Throwable failure) {
-        Optional<CorruptStateException> corrupt = corruptionIn(failure);
+        Optional<CorruptStateException> corrupt = Corruption.in(failure);
         if (corrupt.isPresent() && stage == Stage.SOUND) {
             report(++failedReads > MAX_ATTEMPTS ? Stage.GIVEN_UP : Stage.SUSPECT, corrupt.get());
         }

@@ -1,3 +1,3 @@
-/** Applying entries, serving reads, and capturing and restoring snapshots. */
+/** Applying entries, completing their futures, and capturing and restoring snapshots. */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.runtime.apply;

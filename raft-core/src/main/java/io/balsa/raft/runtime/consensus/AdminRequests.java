@@ -41,16 +41,16 @@ public final class AdminRequests {
 
     /** Refuses a request without passing it to the core. */
     void refuse(AdminRequest request, ChangeRefusal reason) {
-        apply.failLater(request.future(), new ChangeRefusedException(reason));
+        apply.results().failLater(request.future(), new ChangeRefusedException(reason));
     }
 
     void onNotice(Notice notice) {
         if (notice instanceof Notice.ChangeDone done
                 && waiting.remove(done.request()) instanceof AdminRequest.Change change) {
-            apply.completeLater(change.future(), done.membership());
+            apply.results().completeLater(change.future(), done.membership());
         } else if (notice instanceof Notice.TransferDone done
                 && waiting.remove(done.request()) instanceof AdminRequest.Transfer transfer) {
-            apply.completeLater(transfer.future(), done.leader());
+            apply.results().completeLater(transfer.future(), done.leader());
         } else if (notice instanceof Notice.ChangeRefused refused) {
             boolean notLeader = refused.reason() == ChangeRefusal.NOT_LEADER;
             fail(refused.request(), notLeader ? peers.notLeader() : exceptionOf(refused));
@@ -71,7 +71,7 @@ public final class AdminRequests {
     private void fail(long request, RaftException failure) {
         AdminRequest asked = waiting.remove(request);
         if (asked != null) {
-            apply.failLater(asked.future(), failure);
+            apply.results().failLater(asked.future(), failure);
         }
     }
 
@@ -87,7 +87,7 @@ public final class AdminRequests {
     /** Fails requests that never reached the core. */
     void failQueued(List<AdminRequest> unseen) {
         for (AdminRequest request : unseen) {
-            apply.failLater(request.future(), new NodeStoppedException("the node has stopped"));
+            apply.results().failLater(request.future(), new NodeStoppedException("the node has stopped"));
         }
     }
 }

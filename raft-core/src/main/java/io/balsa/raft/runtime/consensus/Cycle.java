@@ -3,7 +3,7 @@ package io.balsa.raft.runtime.consensus;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
-import io.balsa.raft.runtime.request.PendingRead;
+import io.balsa.raft.runtime.read.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import java.util.List;
 

@@ -44,11 +44,12 @@ public final class LeaderMonitor {
     void poll() {
         if (stopped) {
             waiting.takeAll()
-                    .forEach(future -> apply.failLater(future, new NodeStoppedException("the node has stopped")));
+                    .forEach(future ->
+                            apply.results().failLater(future, new NodeStoppedException("the node has stopped")));
         } else if (!waiting.isEmpty()) {
             Optional<Member> leader = status.get().leader();
             if (leader.isPresent()) {
-                waiting.takeAll().forEach(future -> apply.completeLater(future, leader.get()));
+                waiting.takeAll().forEach(future -> apply.results().completeLater(future, leader.get()));
             }
         }
     }

@@ -1,8 +1,8 @@
 package io.balsa.raft.runtime.consensus;
 
 import io.balsa.raft.runtime.agent.Inbox;
+import io.balsa.raft.runtime.read.PendingRead;
 import io.balsa.raft.runtime.request.CallbackRequests;
-import io.balsa.raft.runtime.request.PendingRead;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 

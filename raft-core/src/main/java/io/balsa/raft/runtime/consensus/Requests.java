@@ -11,11 +11,11 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.apply.ApplyAgent;
+import io.balsa.raft.runtime.read.Leadership;
+import io.balsa.raft.runtime.read.PendingRead;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
-import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.request.PendingBatch;
-import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.storage.LogPosition;
 import java.util.ArrayList;
@@ -94,7 +94,7 @@ public final class Requests {
     }
 
     CallbackRequests callbacks() {
-        return apply.callbackRequests();
+        return apply.reads().callbackRequests();
     }
 
     void onNotices(List<Notice> notices) {
@@ -113,9 +113,10 @@ public final class Requests {
         } else if (notice instanceof Notice.ProposalsRefused refused) {
             onRefused(takeProposed(refused.batch()).rest(), refusal(refused.reason()));
         } else if (notice instanceof Notice.ReadReady ready) {
-            apply.readAt(ready.index(), take(ready.read()), Optional.empty());
+            apply.reads().readAt(ready.index(), take(ready.read()), Optional.empty());
         } else if (notice instanceof Notice.LeaseReady ready) {
-            apply.readAt(ready.index(), take(ready.read()), Optional.of(leadership.leaseUntil(ready.untilNanos())));
+            apply.reads()
+                    .readAt(ready.index(), take(ready.read()), Optional.of(leadership.leaseUntil(ready.untilNanos())));
         } else if (notice instanceof Notice.ReadFailed failed) {
             onReadFailed(failed);
         }
@@ -337,16 +338,17 @@ public final class Requests {
 
     public void fail(List<Proposal> proposals, RaftException failure) {
         if (!proposals.isEmpty()) {
-            apply.execute(() -> proposals.forEach(proposal -> {
-                pendingBytes.release(proposal.sizeBytes());
-                proposal.fail(apply.withCause(failure), completer);
-            }));
+            apply.results()
+                    .execute(() -> proposals.forEach(proposal -> {
+                        pendingBytes.release(proposal.sizeBytes());
+                        proposal.fail(apply.results().withCause(failure), completer);
+                    }));
         }
     }
 
     public void failReads(List<PendingRead<?>> batch, RaftException failure) {
         if (!batch.isEmpty()) {
-            apply.execute(() -> batch.forEach(read -> read.fail(failure, completer)));
+            apply.results().execute(() -> batch.forEach(read -> read.fail(failure, completer)));
         }
     }
 }

@@ -5,7 +5,7 @@ import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.agent.Inbox;
-import io.balsa.raft.runtime.request.PendingRead;
+import io.balsa.raft.runtime.read.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import java.util.Arrays;
 import java.util.List;

@@ -7,7 +7,7 @@ public class RequestFuture<T> extends OwnedFuture<T> {
 
     private final Completion completion;
 
-    RequestFuture(Completion completion) {
+    protected RequestFuture(Completion completion) {
         this.completion = completion;
     }
 

@@ -19,9 +19,10 @@ import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import io.balsa.raft.runtime.feature.watch.WatchPace;
 import io.balsa.raft.runtime.pacing.ApplyPace;
 import io.balsa.raft.runtime.pacing.LoadTrend;
+import io.balsa.raft.runtime.read.PendingRead;
+import io.balsa.raft.runtime.read.SlowQueries;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.PendingBatch;
-import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -230,7 +231,7 @@ class ApplyAgentTest {
         CommittedEntries committed = new CommittedEntries(new ByteBudget(10_000));
         ApplyAgent agent = agentWithSlowReads(committed);
         List<Integer> seen = new ArrayList<>();
-        agent.readAt(0, batchOf(4, () -> seen.add(recorder.applied.size())), Optional.empty());
+        agent.reads().readAt(0, batchOf(4, () -> seen.add(recorder.applied.size())), Optional.empty());
         agent.doWork();
 
         committed.commit(
@@ -248,12 +249,12 @@ class ApplyAgentTest {
     void slowReadsTakeTurns() {
         ApplyAgent agent = agentWithSlowReads(new CommittedEntries(new ByteBudget(10_000)));
         List<String> order = new ArrayList<>();
-        agent.readAt(0, batchOf(4, () -> order.add("bulk")), Optional.empty());
+        agent.reads().readAt(0, batchOf(4, () -> order.add("bulk")), Optional.empty());
         agent.doWork();
 
-        agent.readAt(0, read(index -> order.add("single")));
-        agent.completeAt(read(index -> order.add("urgent")));
-        agent.readExactly(read(index -> order.add("urgent")));
+        agent.reads().readAt(0, read(index -> order.add("single")));
+        agent.reads().completeAt(read(index -> order.add("urgent")));
+        agent.reads().readExactly(read(index -> order.add("urgent")));
         runAll(agent);
 
         assertThat(order).containsExactly("bulk", "urgent", "urgent", "bulk", "single", "bulk", "bulk");
@@ -264,7 +265,7 @@ class ApplyAgentTest {
     void stopsBetweenSlices() {
         ApplyAgent agent = agentWithSlowReads(new CommittedEntries(new ByteBudget(10_000)));
         List<PendingRead<?>> batch = batchOf(2, () -> true);
-        agent.readAt(0, batch, Optional.empty());
+        agent.reads().readAt(0, batch, Optional.empty());
         agent.doWork();
 
         agent.onStop();
@@ -276,10 +277,11 @@ class ApplyAgentTest {
     /** A read takes as long as ten commands, and fills a slice. */
     private ApplyAgent agentWithSlowReads(CommittedEntries committed) {
         ApplyAgent agent = agent(committed);
-        agent.sliceReads(
-                () -> Duration.ofMillis(10L * answeredReads + recorder.applied.size())
-                        .toNanos(),
-                new SlowQueries(new NodeLog(NodeId.of(1), "test")));
+        agent.reads()
+                .slice(
+                        () -> Duration.ofMillis(10L * answeredReads + recorder.applied.size())
+                                .toNanos(),
+                        new SlowQueries(new NodeLog(NodeId.of(1), "test")));
         return agent;
     }
 
@@ -304,13 +306,13 @@ class ApplyAgentTest {
         PendingRead<Integer> atThree = read(index -> recorder.applied.size());
         PendingRead<Integer> atOne = read(index -> recorder.applied.size());
         PendingRead<Integer> local = read(index -> recorder.applied.size());
-        agent.readAt(3, atThree);
-        agent.readAt(1, atOne);
+        agent.reads().readAt(3, atThree);
+        agent.reads().readAt(1, atOne);
         agent.doWork();
         committed.commit(4, List.of(run(1, 1), run(2, 3), run(4, 4)));
 
         agent.doWork();
-        agent.readAt(0, local);
+        agent.reads().readAt(0, local);
         assertThat(atOne.future()).isCompletedWithValue(1);
         assertThat(atThree.future()).isNotDone();
         agent.doWork();
@@ -332,9 +334,9 @@ class ApplyAgentTest {
             throw error;
         });
         PendingRead<String> well = read(index -> "well");
-        agent.readAt(0, throwing);
-        agent.readAt(0, failing);
-        agent.readAt(0, well);
+        agent.reads().readAt(0, throwing);
+        agent.reads().readAt(0, failing);
+        agent.reads().readAt(0, well);
 
         agent.doWork();
 
@@ -357,7 +359,7 @@ class ApplyAgentTest {
             Proposal behind = proposal();
             PendingRead<String> read = read(index -> "never");
             agent.expect(new PendingBatch(1, 1, List.of(hit, behind)));
-            agent.readAt(1, read);
+            agent.reads().readAt(1, read);
             committed.commit(2, List.of(run(1, 2)));
 
             assertThatThrownBy(agent::doWork).isInstanceOf(RuntimeException.class);
@@ -386,9 +388,9 @@ class ApplyAgentTest {
         PendingRead<String> read = read(index -> "never");
         List<String> answers = new ArrayList<>();
 
-        agent.readAt(0, read);
+        agent.reads().readAt(0, read);
         agent.expect(new PendingBatch(1, 1, List.of(proposal)));
-        agent.execute(() -> answers.add("given"));
+        agent.results().execute(() -> answers.add("given"));
 
         assertThat(failureOf(read.future())).isInstanceOf(NodeStoppedException.class);
         assertThat(failureOf(proposal.future())).isInstanceOf(OutcomeUnknownException.class);
@@ -405,7 +407,7 @@ class ApplyAgentTest {
         Proposal proposal = proposal();
         PendingRead<String> read = read(index -> "read");
         agent.expect(new PendingBatch(1, 1, List.of(proposal)));
-        agent.readAt(1, read);
+        agent.reads().readAt(1, read);
         committed.commit(1, List.of(run(1, 1)));
 
         runAll(agent);

@@ -19,9 +19,9 @@ import io.balsa.raft.runtime.feature.watch.WatchSlots;
 import io.balsa.raft.runtime.feature.watch.WatchedQuery;
 import io.balsa.raft.runtime.pacing.ApplyPace;
 import io.balsa.raft.runtime.pacing.LoadTrend;
+import io.balsa.raft.runtime.read.ReadSlots;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Completion;
-import io.balsa.raft.runtime.request.ReadSlots;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.ArrayList;
@@ -57,8 +57,8 @@ class ParkedReadsTest {
             StateHome.MEMORY,
             ParkedReads.at(new WatchPace(() -> nowNanos, new TimeBudget())),
             new ApplyPace(() -> 0, 250_000_000, false, new LoadTrend(new ByteBudget(1), false), null));
-    private final ReadSlots readSlots = new ReadSlots(1000, agent::onReadCancelled);
-    private final WatchSlots watchSlots = new WatchSlots(readSlots, agent::onWatchCancelled);
+    private final ReadSlots readSlots = new ReadSlots(1000, agent.reads()::onReadCancelled);
+    private final WatchSlots watchSlots = new WatchSlots(readSlots, agent.reads()::onWatchCancelled);
 
     private byte[] answer(byte[] query) {
         String key = new String(query, UTF_8);
@@ -79,7 +79,7 @@ class ParkedReadsTest {
                 answer -> new String(answer, UTF_8),
                 UNCHANGED,
                 Completion.ON_EXECUTOR));
-        agent.readAt(index, watch.asRead());
+        agent.reads().readAt(index, watch.asRead());
         return watch;
     }
 

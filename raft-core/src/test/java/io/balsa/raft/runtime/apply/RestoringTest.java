@@ -18,8 +18,8 @@ import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import io.balsa.raft.runtime.feature.watch.WatchPace;
 import io.balsa.raft.runtime.pacing.ApplyPace;
 import io.balsa.raft.runtime.pacing.LoadTrend;
+import io.balsa.raft.runtime.read.PendingRead;
 import io.balsa.raft.runtime.request.Completer;
-import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
@@ -76,7 +76,7 @@ class RestoringTest {
                         1,
                         EntryKind.COMMAND,
                         Stream.generate(() -> bytes("c")).limit(25).toList())));
-        agent.readAt(0, new PendingRead<>(index -> List.copyOf(recorder.applied), read, () -> {}, 0, false));
+        agent.reads().readAt(0, new PendingRead<>(index -> List.copyOf(recorder.applied), read, () -> {}, 0, false));
     }
 
     private SnapshotInfo publish(long index, SnapshotPublisher publisher) throws IOException {

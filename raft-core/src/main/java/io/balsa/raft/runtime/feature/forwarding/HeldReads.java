@@ -3,7 +3,7 @@ package io.balsa.raft.runtime.feature.forwarding;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.consensus.Requests;
-import io.balsa.raft.runtime.request.PendingRead;
+import io.balsa.raft.runtime.read.PendingRead;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

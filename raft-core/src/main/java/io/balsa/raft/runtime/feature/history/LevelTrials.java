@@ -6,7 +6,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.consensus.Pacer;
-import io.balsa.raft.runtime.request.PendingRead;
+import io.balsa.raft.runtime.read.PendingRead;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.GroupState;
@@ -163,7 +163,7 @@ public final class LevelTrials {
                     end(Optional.of(failure));
                 }
             });
-            apply.readAt(index, new PendingRead<>(applied -> prepare(), read, () -> {}, index, false));
+            apply.reads().readAt(index, new PendingRead<>(applied -> prepare(), read, () -> {}, index, false));
         }
 
         /** Runs on the apply thread. */

@@ -1,8 +1,8 @@
 package io.balsa.raft.runtime.feature.watch;
 
 import io.balsa.raft.RaftException;
-import io.balsa.raft.runtime.apply.Watches;
-import io.balsa.raft.runtime.request.PendingRead;
+import io.balsa.raft.runtime.read.PendingRead;
+import io.balsa.raft.runtime.read.Watches;
 import io.balsa.raft.runtime.state.ValueFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -2,10 +2,10 @@ package io.balsa.raft.runtime.feature.watch;
 
 import io.balsa.raft.RaftException;
 import io.balsa.raft.runtime.agent.Inbox;
-import io.balsa.raft.runtime.apply.Watches;
+import io.balsa.raft.runtime.read.PendingRead;
+import io.balsa.raft.runtime.read.Watches;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
-import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ValueFormat;
 import java.security.MessageDigest;

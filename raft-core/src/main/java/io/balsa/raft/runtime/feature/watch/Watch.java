@@ -1,9 +1,9 @@
 package io.balsa.raft.runtime.feature.watch;
 
+import io.balsa.raft.runtime.read.PendingRead;
+import io.balsa.raft.runtime.read.ReadSlots;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Completion;
-import io.balsa.raft.runtime.request.PendingRead;
-import io.balsa.raft.runtime.request.ReadSlots;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;

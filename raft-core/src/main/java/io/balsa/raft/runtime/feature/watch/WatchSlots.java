@@ -2,7 +2,7 @@ package io.balsa.raft.runtime.feature.watch;
 
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ProposalRefusedException.Reason;
-import io.balsa.raft.runtime.request.ReadSlots;
+import io.balsa.raft.runtime.read.ReadSlots;
 import java.util.function.Consumer;
 
 /** Admission control for watches. They take at most half of the read slots, so that ordinary reads are still served. Thread-safe. */

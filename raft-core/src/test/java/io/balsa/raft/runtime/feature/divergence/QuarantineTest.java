@@ -16,11 +16,11 @@ import io.balsa.raft.runtime.apply.StateWithoutSnapshots;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.feature.watch.WatchSlots;
 import io.balsa.raft.runtime.feature.watch.WatchedQuery;
+import io.balsa.raft.runtime.read.PendingRead;
+import io.balsa.raft.runtime.read.ReadSlots;
 import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.runtime.request.PendingBatch;
-import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
-import io.balsa.raft.runtime.request.ReadSlots;
 import io.balsa.raft.runtime.state.Checkpoint;
 import io.balsa.raft.runtime.state.HashSpan;
 import io.balsa.raft.runtime.state.Quarantine;
@@ -72,7 +72,7 @@ class QuarantineTest {
     @DisplayName("fails the reads that wait for an entry which it will not apply")
     void turnsReadsAway() {
         CompletableFuture<String> future = new CompletableFuture<>();
-        agent.readAt(5, new PendingRead<>(index -> "read", future, () -> {}, 0, false));
+        agent.reads().readAt(5, new PendingRead<>(index -> "read", future, () -> {}, 0, false));
         work();
         assertThat(future).isNotDone();
 
@@ -85,13 +85,13 @@ class QuarantineTest {
     @Test
     @DisplayName("fails its watches, and frees their slots")
     void failsWatches() {
-        ReadSlots slots = new ReadSlots(2, agent::onReadCancelled);
+        ReadSlots slots = new ReadSlots(2, agent.reads()::onReadCancelled);
         byte[] known = {1};
         WatchedQuery query = new WatchedQuery(bytes -> known, new byte[0]);
-        Watch<byte[]> watch = new WatchSlots(slots, agent::onWatchCancelled)
+        Watch<byte[]> watch = new WatchSlots(slots, agent.reads()::onWatchCancelled)
                 .acquire(new Watch.Request<>(
                         query, Watch.digest(known), 1, answer -> answer, known, Completion.ON_EXECUTOR));
-        agent.readAt(0, watch.asRead());
+        agent.reads().readAt(0, watch.asRead());
         work();
         assertThat(watch.isParked()).isTrue();
 

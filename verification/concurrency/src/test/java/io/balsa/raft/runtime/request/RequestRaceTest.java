@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.concurrency.Race;
 import io.balsa.raft.runtime.agent.Inbox;
+import io.balsa.raft.runtime.read.ReadSlots;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.apply;
+package io.balsa.raft.runtime.read;
 
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.QueryHandler;
@@ -6,11 +6,10 @@ import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.QueryThreads;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.machine.Corruption;
 import io.balsa.raft.runtime.request.Completer;
-import io.balsa.raft.runtime.request.EncodedQuery;
-import io.balsa.raft.runtime.request.Leadership;
-import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import java.util.List;
 import java.util.Objects;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * starts to run, so it never sees an older state than a query that had finished before. A query that finds no suitable view goes back to the
  * apply agent, which captures one once the query is due.
  */
-public final class QueryViews {
+final class QueryViews {
 
     /** While queries keep coming, each batch ends with a capture. After this long without a query, commands stop paying for views. */
     private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -34,8 +33,10 @@ public final class QueryViews {
 
     private final NodeParts parts;
     private final Seams seams;
-    private final ApplyAgent.State state;
-    private final ApplyAgent apply;
+    private final ReplicatedState replicated;
+    private final Quarantine quarantine;
+    private final Reads.Owner apply;
+    private final Reads reads;
     private final Completer completer;
     private volatile @Nullable QueryRunners runners; // null until the first view, which most replicas never have
     private volatile @Nullable View latest;
@@ -48,10 +49,19 @@ public final class QueryViews {
     private boolean isDeclined; // the state machine has no view of its current state
     private boolean hasWarned;
 
-    public QueryViews(NodeParts parts, Seams seams, ApplyAgent.State state, ApplyAgent apply, Completer completer) {
+    QueryViews(
+            NodeParts parts,
+            Seams seams,
+            ReplicatedState replicated,
+            Quarantine quarantine,
+            Reads.Owner apply,
+            Reads reads,
+            Completer completer) {
         this.parts = parts;
         this.seams = seams;
-        this.state = state;
+        this.replicated = replicated;
+        this.quarantine = quarantine;
+        this.reads = reads;
         this.apply = apply;
         this.completer = completer;
     }
@@ -73,12 +83,12 @@ public final class QueryViews {
     }
 
     /** Like {@link #offer} for a read that is due, after capturing a view if there is none. */
-    boolean takeOver(long readIndex, PendingRead<?> read, Optional<Leadership.Lease> lease) {
+    boolean takeOver(long appliedIndex, long readIndex, PendingRead<?> read, Optional<Leadership.Lease> lease) {
         if (read.encoded() == null || isDeclined) {
             return false;
         }
         if (latest == null) {
-            View first = capture(state.position().index());
+            View first = capture(appliedIndex);
             if (first == null) {
                 isDeclined = true;
                 return false;
@@ -102,14 +112,14 @@ public final class QueryViews {
         try {
             handler = ((QueryHandler) parts.stateMachine()).captureView().orElse(null);
         } catch (Throwable e) { // a view only saves time, so the node can do without
-            apply.onReadFailed(e);
+            reads.onReadFailed(e);
             if (!hasWarned) {
                 hasWarned = true;
                 parts.log().warn("runs queries on the apply thread whenever captureView() fails, as it just did", e);
             }
             return null;
         }
-        return handler == null ? null : new View(index, epoch, handler, scopeOf(state.replicated()));
+        return handler == null ? null : new View(index, epoch, handler, scopeOf(replicated));
     }
 
     private static ApplyScope.Saved scopeOf(ReplicatedState replicated) {
@@ -151,19 +161,19 @@ public final class QueryViews {
     }
 
     private boolean isValid(View view) {
-        return view.epoch == epoch && !stopped && !state.quarantine().isImposed();
+        return view.epoch == epoch && !stopped && !quarantine.isImposed();
     }
 
     /**
      * Whether this thread must not wait for the node. The wait may need a query thread, and the other callbacks could occupy all of them in the
      * same way. The threads are shared, so this also holds for another replica's callback.
      */
-    public boolean needsCurrentThread() {
+    boolean needsCurrentThread() {
         return runners != null && QueryRunners.ownsCurrentThread();
     }
 
     /** For how long queries have waited while none could start. */
-    public long blockedNanos() {
+    long blockedNanos() {
         QueryRunners current = runners;
         return current == null ? 0 : current.blockedNanos();
     }
@@ -179,7 +189,7 @@ public final class QueryViews {
     }
 
     /** Waits until the queries that were running at the stop have returned. Returns whether they did so in time. */
-    public boolean awaitQueries(long deadlineNanos) {
+    boolean awaitQueries(long deadlineNanos) {
         QueryRunners current = runners;
         return current == null || current.awaitIdle(deadlineNanos);
     }
@@ -213,7 +223,7 @@ public final class QueryViews {
             } else if (stopped) {
                 abort();
             } else if (leaseHolds()) {
-                apply.readAt(index, List.of(read), lease);
+                reads.readAt(index, List.of(read), lease);
             } else {
                 lease.orElseThrow().lost(read);
             }
@@ -229,7 +239,7 @@ public final class QueryViews {
             try {
                 return query.runOn(view.handler);
             } catch (RuntimeException e) {
-                if (Rebuild.corruptionIn(e).isPresent()) {
+                if (Corruption.in(e).isPresent()) {
                     apply.execute(() -> reportCorruption(view, e));
                 }
                 throw e;
@@ -241,7 +251,7 @@ public final class QueryViews {
         /** The data that replaced the view's is not suspect. */
         private void reportCorruption(View view, RuntimeException failure) {
             if (view.epoch == epoch && !stopped) {
-                apply.onReadFailed(failure);
+                reads.onReadFailed(failure);
             }
         }
 

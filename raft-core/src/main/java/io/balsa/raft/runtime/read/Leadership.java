@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.request;
+package io.balsa.raft.runtime.read;
 
 import io.balsa.raft.runtime.agent.Clock;
 import java.util.function.Consumer;

@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.apply;
+package io.balsa.raft.runtime.read;
 
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.QueryThreads;

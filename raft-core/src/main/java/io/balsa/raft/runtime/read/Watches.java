@@ -1,9 +1,8 @@
-package io.balsa.raft.runtime.apply;
+package io.balsa.raft.runtime.read;
 
 import io.balsa.raft.RaftException;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
-import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.state.ValueFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;

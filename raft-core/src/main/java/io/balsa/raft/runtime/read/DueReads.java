@@ -1,9 +1,7 @@
-package io.balsa.raft.runtime.apply;
+package io.balsa.raft.runtime.read;
 
 import io.balsa.raft.RaftException;
 import io.balsa.raft.runtime.request.Completer;
-import io.balsa.raft.runtime.request.Leadership;
-import io.balsa.raft.runtime.request.PendingRead;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,6 +1,7 @@
-package io.balsa.raft.runtime.request;
+package io.balsa.raft.runtime.read;
 
 import io.balsa.raft.RaftException;
+import io.balsa.raft.runtime.request.Completer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;

@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.request;
+package io.balsa.raft.runtime.read;
 
 import io.balsa.raft.QueryHandler;
 import java.util.Objects;

@@ -1,6 +1,8 @@
-package io.balsa.raft.runtime.request;
+package io.balsa.raft.runtime.read;
 
 import io.balsa.raft.runtime.agent.AtomicFields;
+import io.balsa.raft.runtime.request.Completion;
+import io.balsa.raft.runtime.request.RequestFuture;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Optional;

@@ -1,15 +1,13 @@
-package io.balsa.raft.runtime.apply;
+package io.balsa.raft.runtime.read;
 
 import io.balsa.raft.Divergence;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.StateDivergedException;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Probe;
-import io.balsa.raft.runtime.apply.DueReads.Kind;
+import io.balsa.raft.runtime.read.DueReads.Kind;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
-import io.balsa.raft.runtime.request.Leadership;
-import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ValueFormat;
 import java.util.ArrayDeque;
@@ -171,7 +169,7 @@ final class PendingReads {
                 ready.add(due);
             } else {
                 callbacks.begin();
-                serveNext(due, format, () -> true);
+                serveNext(due, appliedIndex, format, () -> true);
                 afterEach.run();
                 callbacks.end(appliedIndex);
                 served++;
@@ -194,7 +192,7 @@ final class PendingReads {
             BooleanSupplier holds = lease == null ? () -> true : () -> lease.holdsAt(slice.afterQuery());
             callbacks.begin();
             while (due.next() != null && !slice.isOver() && !stopped) {
-                serveNext(due, format, holds);
+                serveNext(due, appliedIndex, format, holds);
                 served++;
                 slice.afterRead();
             }
@@ -208,12 +206,13 @@ final class PendingReads {
     }
 
     /** @param holds checks the batch's lease after the query */
-    private void serveNext(DueReads due, ValueFormat format, BooleanSupplier holds) {
+    private void serveNext(DueReads due, long appliedIndex, ValueFormat format, BooleanSupplier holds) {
         callbacks.next();
         PendingRead<?> read = Objects.requireNonNull(due.next());
         if (read.future().isDone()) {
             read.onDone().run();
-        } else if (!park.test(read) && (views == null || !views.takeOver(due.index(), read, due.lease()))) {
+        } else if (!park.test(read)
+                && (views == null || !views.takeOver(appliedIndex, due.index(), read, due.lease()))) {
             runQuery(read, due, format, holds);
         }
         due.served();
