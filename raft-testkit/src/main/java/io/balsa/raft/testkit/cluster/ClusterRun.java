@@ -47,7 +47,6 @@ public final class ClusterRun {
     private final Decisions decisions;
     private final Workload workload;
     private final World world;
-    private final Optional<Trace> trace;
     private final SimulatedNetwork network;
     private final InformedStores informedStores;
     private final SafetyOracle oracle;
@@ -90,7 +89,6 @@ public final class ClusterRun {
         this.plan = plan;
         this.decisions = decisions;
         this.workload = workload;
-        this.trace = trace;
         world = new World(Draws.stream(plan.seed(), "ties"), trace);
         if (world.isTraced()) {
             workload.ledger().traceTo(description -> world.log("clients", description));
