@@ -64,7 +64,7 @@ nav:
       - operating/self-managed.md
       - operating/application.md
       - operating/upgrades.md
-      - operating/older-releases.md
+      - operating/old-data.md
       - Changelog: repository/CHANGELOG.md
       - operating/observability.md
       - operating/overload.md

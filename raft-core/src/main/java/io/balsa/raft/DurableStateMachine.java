@@ -56,8 +56,8 @@ public interface DurableStateMachine extends StateMachine, AutoCloseable {
     void clear();
 
     /**
-     * Reports that the cluster is new: it reached library level 3 under its first leader, so no earlier release can apply what
-     * follows. An adapter may switch here to rules that earlier releases lack. It must store that choice with its data, because a
+     * Reports that the cluster is new: it has library level 3 or above from its first leader, so no lower level can apply to what
+     * follows. An adapter may switch here to rules that the lower levels lack. It must store that choice with its data, because a
      * resume or a restore does not repeat the call. The default does nothing; a wrapper must forward the call.
      *
      * <p>Every node calls it at the same position in the log, at most once, and under the rules of {@link #levelChanged}. Commands

@@ -11,7 +11,7 @@ import java.util.Optional;
  * files and keeps each distinct file once, and a transfer skips the files that the receiver has. Other storages and
  * exports hold the files as one stream. File sets are not compressed.
  *
- * <p>File sets need library level 2, which a new cluster activates by itself. Until then the node calls {@link #snapshot},
+ * <p>File sets need library level 2, which every new cluster has. Below that level the node calls {@link #snapshot},
  * whose default copies the captured files into a stream. An application that already has stream snapshots keeps its own
  * {@code snapshot} and {@code restore(InputStream)}, and overrides {@link #capturesFiles}.
  */

@@ -40,7 +40,7 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         PEER_LAGS,
         /** This node and a peer hold data of different bootstraps, so they refuse each other's messages. */
         FOREIGN_HISTORY,
-        /** This node or a peer cannot run at the cluster's feature levels. */
+        /** This node or a peer cannot run at the cluster's feature levels, or a peer runs a release that is too old. */
         LEVEL_NOT_SUPPORTED,
         /** One of its threads has made no progress for {@link RaftConfig#silenceThreshold}. */
         STALLED,

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
  *
  * <p><b>Log time</b> counts the milliseconds during which the group had a leader. The leader records it in the log, so every server
  * sees the same value at the same entry, in {@link Command#time} and {@link #advance}. It is not a date: it stands still during an
- * outage, and never decreases. It is 0 until the cluster runs at library level 3, where a new cluster starts, and at least 1 from then on.
+ * outage, and never decreases. It is 0 in an old cluster below library level 3, and at least 1 otherwise.
  *
  * <p><b>Guarantee.</b> The deadline {@code command.time() + d} passes no sooner than {@code d * (1 - maxClockDrift) - 10} ms after
  * the command was sent; see {@link RaftConfig#maxClockDrift}. It can pass late.

@@ -117,7 +117,6 @@ class MemoryBudgetTest {
 
     @Test
     @DisplayName("does not override limits that are set explicitly")
-    @SuppressWarnings("deprecation") // the released name must keep working
     void explicitSettingsWin() {
         RaftConfig config = RaftConfig.builder()
                 .memoryBudget(40 * MIB)
@@ -134,7 +133,6 @@ class MemoryBudgetTest {
         assertThat(config.maxPendingBytes()).isEqualTo(91 * MIB);
         assertThat(config.maxInflightBytes()).isEqualTo(92 * MIB);
         assertThat(config.logCacheBytes()).isEqualTo(93 * MIB);
-        assertThat(config.snapshots().pieceBytes()).isEqualTo(5001);
         assertThat(config.snapshots().chunkBytes()).isEqualTo(5001);
     }
 
@@ -150,7 +148,7 @@ class MemoryBudgetTest {
                 .build();
 
         assertThat(ofHeap(64 * MIB).snapshots(snapshots).build().snapshots())
-                .hasToString("SnapshotConfig[everyEntries=1, everyBytes=2, trailingEntries=3, pieceBytes=349525,"
+                .hasToString("SnapshotConfig[everyEntries=1, everyBytes=2, trailingEntries=3, chunkBytes=349525,"
                         + " bytesPerSecond=4, compress=true, minLogPercent=100]");
     }
 

@@ -34,7 +34,7 @@ class RaftConfigTest {
                                 + " applyWindow=PT0.25S, maxPendingReads=65536,"
                                 + " maxInboxBytes=67108864, logCacheBytes=16777216, memoryBudget=352321536, idleStrategy=PARK,"
                                 + " snapshots=SnapshotConfig[everyEntries=unset, everyBytes=unset,"
-                                + " trailingEntries=unset, pieceBytes=1048576, bytesPerSecond=67108864, compress=false, minLogPercent=unset],"
+                                + " trailingEntries=unset, chunkBytes=1048576, bytesPerSecond=67108864, compress=false, minLogPercent=unset],"
                                 + " leaseReads=false, maxClockDrift=0.1, maxSyncDelay=PT5S, silenceThreshold=PT5S,"
                                 + " catchUpTimeout=PT5M, transferOnClose=false, transferWhenSlow=true,"
                                 + " transferToPreferred=false, forwardProposals=false,"
@@ -64,7 +64,7 @@ class RaftConfigTest {
         assertThat(onALargeHeap().toMap())
                 .containsEntry(
                         "snapshots",
-                        "SnapshotConfig[everyEntries=100000, everyBytes=67108864, trailingEntries=10000, pieceBytes=1048576,"
+                        "SnapshotConfig[everyEntries=100000, everyBytes=67108864, trailingEntries=10000, chunkBytes=1048576,"
                                 + " bytesPerSecond=67108864, compress=false, minLogPercent=100]");
     }
 
@@ -239,7 +239,6 @@ class RaftConfigTest {
 
     @Test
     @DisplayName("return the values that were set")
-    @SuppressWarnings("deprecation") // the released name must keep working
     void areWhatWasSet() {
         RaftConfig config = RaftConfig.builder()
                 .electionTimeout(millis(300))
@@ -264,7 +263,7 @@ class RaftConfigTest {
                         .everyEntries(3001)
                         .everyBytes(3002)
                         .trailingEntries(3003)
-                        .pieceBytes(3004)
+                        .chunkBytes(3004)
                         .bytesPerSecond(3005)
                         .compress(true)
                         .build())
@@ -289,7 +288,7 @@ class RaftConfigTest {
                         + " applyWindow=PT0.8S, maxPendingReads=2006,"
                         + " maxInboxBytes=9000000, logCacheBytes=2007, memoryBudget=9000001, idleStrategy=SPIN,"
                         + " snapshots=SnapshotConfig[everyEntries=3001, everyBytes=3002, trailingEntries=3003,"
-                        + " pieceBytes=3004, bytesPerSecond=3005, compress=true, minLogPercent=unset], leaseReads=false,"
+                        + " chunkBytes=3004, bytesPerSecond=3005, compress=true, minLogPercent=unset], leaseReads=false,"
                         + " maxClockDrift=0.2, maxSyncDelay=PT4.001S, silenceThreshold=PT4.002S,"
                         + " catchUpTimeout=PT4.003S, transferOnClose=true, transferWhenSlow=false,"
                         + " transferToPreferred=true, forwardProposals=true,"
@@ -330,7 +329,7 @@ class RaftConfigTest {
                   everyEntries is -1 but must be at least 0
                   everyBytes is -2 but must be at least 0
                   trailingEntries is -3 but must be at least 0
-                  chunkBytes (pieceBytes) is 4194305 but must be from 1024 to 4194304
+                  chunkBytes is 4194305 but must be from 1024 to 4194304
                   bytesPerSecond is -4 but must be at least 0""");
     }
 

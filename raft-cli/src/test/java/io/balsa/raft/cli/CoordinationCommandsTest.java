@@ -153,15 +153,6 @@ class CoordinationCommandsTest {
     }
 
     @Test
-    void anEarlierReleaseIsNamed() {
-        serve(RaftEndpoint.builder(node()).queries((group, query) -> {
-            throw new IllegalArgumentException("unknown type of coordination query: " + query[1]);
-        }));
-
-        assertThat(balsa("lease", "revoke", 1).exitedWith(1).err()).contains("earlier release");
-    }
-
-    @Test
     void aReaderListsButCannotRevoke(@TempDir Path directory) throws IOException {
         String token = CounterCluster.token("read");
         serve(RaftEndpoint.builder(node())

@@ -196,31 +196,6 @@ class SelfManagedCommandsTest {
         assertThat(admin(1, "status").out()).doesNotContain("policy");
     }
 
-    @Test
-    @DisplayName("says so if the server's release lacks the route")
-    void olderServer() throws IOException {
-        HttpServer older = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        older.createContext("/", exchange -> {
-            byte[] body = "{\"error\":\"unknown route\"}".getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(404, body.length);
-            exchange.getResponseBody().write(body);
-            exchange.close();
-        });
-        older.start();
-        try {
-            Result paused = run(
-                    "policy",
-                    "pause",
-                    "--cluster",
-                    "127.0.0.1:" + older.getAddress().getPort());
-
-            assertThat(paused.err()).contains("older release");
-            assertThat(paused.exitCode()).isEqualTo(ExitCode.FAILED);
-        } finally {
-            older.stop(0);
-        }
-    }
-
     private void startThree() throws IOException {
         for (long id = 1; id <= 3; id++) {
             cluster.start(id, POLICY);

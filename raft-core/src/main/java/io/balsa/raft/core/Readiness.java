@@ -5,21 +5,18 @@ package io.balsa.raft.core;
  * ordered from best to worst.
  */
 public enum Readiness {
-    /** The server can serve, or it runs an older release that does not report readiness. */
+    /** The server can serve. */
     READY,
     /** The server can serve, but should not lead: its host is being drained, or it was recently too slow as the leader. */
     DRAINING,
-    /** The server's state machine is stalled or far behind the log. An older release also reports a restore in this way. */
+    /** The server's state machine is stalled or far behind the log. */
     BEHIND,
     /**
      * The server's state machine is restoring a snapshot, or its database is being rebuilt. An acknowledgement of entries reports this too,
      * so that the leader knows it as soon as the server's log has caught up (ADR 157).
      */
     RESTORING,
-    /**
-     * The server's log is under repair, or it is quarantined because its state diverged. It still stores entries. An older release also
-     * reports a full or stalled disk in this way.
-     */
+    /** The server's log is under repair, or it is quarantined because its state diverged. It still stores entries. */
     UNABLE,
     /** The server's disk completes no write. */
     DISK_STALLED,

@@ -28,10 +28,7 @@ final class RepairBound {
         this.log = core.log();
     }
 
-    /**
-     * Asks the leader for its last position, at most once per election timeout: a leader that runs an older release
-     * drops the request, and logs a message each time.
-     */
+    /** Asks the leader for its last position, at most once per election timeout. */
     void sendRequest(NodeId leader) {
         Request last = request;
         boolean due =

@@ -178,11 +178,11 @@ public final class BootstrapSurvey {
 
     /** Whether this is the store of an earlier release, and its log names no stores yet. */
     public boolean lacksStoreIds() {
-        return EarlierReleases.lacksStoreIds(server, initial);
+        return UnnamedStores.lacksStoreIds(server, initial);
     }
 
     private boolean mayLead(long nowNanos, boolean listens) {
-        return leadershipRefusal(nowNanos, listens).isEmpty() && EarlierReleases.hasLatestLog(server, initial, answers);
+        return leadershipRefusal(nowNanos, listens).isEmpty() && UnnamedStores.hasLatestLog(server, initial, answers);
     }
 
     private Optional<Refusal<Reason>> leadershipRefusal(long nowNanos, boolean listens) {

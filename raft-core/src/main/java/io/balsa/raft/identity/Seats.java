@@ -26,14 +26,14 @@ public final class Seats {
 
     private final ServerFacts server;
     private final boolean marked;
-    private final EarlierReleases earlierReleases;
+    private final UnnamedStores unnamedStores;
     private @Nullable Confirmation latestConfirmation;
 
     /** @param marked see {@link StoreOrigin#marked} */
     public Seats(ServerFacts server, boolean marked) {
         this.server = server;
         this.marked = marked;
-        earlierReleases = new EarlierReleases(server);
+        unnamedStores = new UnnamedStores(server);
     }
 
     boolean isMarked() {
@@ -84,13 +84,13 @@ public final class Seats {
         boolean hasEmptySeat =
                 marked && server.lastIndex() > 0 && server.hasSeat() && server.storeInSeat(server.self()) == 0;
         return hasEmptySeat
-                && !earlierReleases.confirmsSeat()
+                && !unnamedStores.confirmsSeat()
                 && (latestConfirmation == null || !isValid(latestConfirmation));
     }
 
     public void onConfirmed(Confirmation received) {
         latestConfirmation = received;
-        earlierReleases.onConfirmed(received);
+        unnamedStores.onConfirmed(received);
     }
 
     /**

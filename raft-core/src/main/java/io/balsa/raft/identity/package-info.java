@@ -6,7 +6,7 @@
  *   <li>{@code Seats}, with {@code SeatProbes}: may this store campaign, and does this vote count?
  *   <li>{@code FirstElection}, with {@code OperatorBootstrap} and {@code BootstrapSurvey}: may an empty node start a history?
  *   <li>{@code HistoryRules}: is this peer trusted, behind or foreign?
- *   <li>{@code EarlierReleases}: what differs for an older store or first entry?
+ *   <li>{@code UnnamedStores}: what differs for an older store or first entry?
  * </ul>
  *
  * <p>The core asks {@code Seats}, and the runtime asks {@code IdentityRules} about each message. The rules read {@code ServerFacts},

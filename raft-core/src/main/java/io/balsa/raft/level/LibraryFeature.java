@@ -1,13 +1,13 @@
 package io.balsa.raft.level;
 
 /**
- * The behaviors that older releases could not follow, each with the library level that switches it on. A released level never
+ * The behaviors that an old log does not have, each with the library level that switches it on. A released level never
  * changes. {@code docs/operating/upgrades.md} has the same table for users.
  */
 public enum LibraryFeature {
     /** Every frame must carry a stamp with the history id, and application levels can be raised (ADR 57). */
     HISTORY_IDS(2),
-    /** Snapshots can be file sets. Below this level a member may run a release that cannot read them. */
+    /** Snapshots can be file sets. */
     FILE_SETS(2),
     /** The log may contain time entries (ADR 108). */
     LOG_TIME(3),
@@ -31,7 +31,7 @@ public enum LibraryFeature {
     SQL_PROGRAM_CHECKS(4),
     /** An operator can revoke a lease of the coordination state machine (ADR 118). */
     LEASE_REVOCATION(4),
-    /** Every member goes on after a failed or skipped command. Below this level, members of earlier releases stop there (ADR 126). */
+    /** A database adapter undoes a failed command before a wrapper sees its exception (ADR 126). */
     FAILED_COMMANDS(5),
     /** The log can restart the result hashes (ADR 128). */
     HASH_RESTARTS(5),
@@ -58,7 +58,7 @@ public enum LibraryFeature {
         return level;
     }
 
-    /** Whether a group at this library level has the feature, or a release that supports this level knows it. */
+    /** Whether a group at this library level has the feature. */
     public boolean isActiveAt(int libraryLevel) {
         return libraryLevel >= level;
     }

@@ -56,7 +56,7 @@ final class LevelTableTest {
             case EXACT_KEYS -> "JSON map keys";
             case SQL_PROGRAM_CHECKS -> "checks the compiled form";
             case LEASE_REVOCATION -> "revoke a lease";
-            case FAILED_COMMANDS -> "stop at a failed command";
+            case FAILED_COMMANDS -> "before a wrapper sees its exception";
             case TERM_STARTS -> "where the latest terms start";
             case HASH_RESTARTS -> "comparison of results can start afresh";
             case SQL_EXACT_GUARDS -> "AUTOINCREMENT";

@@ -13,9 +13,9 @@ import static io.balsa.raft.explore.DiskExplorer.Milestone.VOTE_FOR_LOST_STORE;
 import static io.balsa.raft.explore.DiskScope.Option.EARLIER_ENTRY;
 import static io.balsa.raft.explore.DiskScope.Option.ENDS_AT_VICTORY;
 import static io.balsa.raft.explore.DiskScope.Option.EXPLICIT;
-import static io.balsa.raft.explore.DiskScope.Option.LATEST_LEVEL;
 import static io.balsa.raft.explore.DiskScope.Option.LATE_ENTRIES;
 import static io.balsa.raft.explore.DiskScope.Option.LATE_VOTES;
+import static io.balsa.raft.explore.DiskScope.Option.LEVEL_ONE;
 import static io.balsa.raft.explore.DiskScope.Option.LOST_FIRST_ENTRY;
 import static io.balsa.raft.explore.DiskScope.Option.OPEN_WINDOW;
 import static io.balsa.raft.explore.DiskScope.Option.SELF_MANAGED;
@@ -55,7 +55,7 @@ class DiskExplorationTest {
                 reaching(DiskScope.of(2, 3, 2, 0, EXPLICIT), PROMOTED_STORE),
                 reaching(DiskScope.of(3, 2, 2, 0, EXPLICIT)),
                 reaching(DiskScope.of(2, 4, 2, 0, EXPLICIT, ENDS_AT_VICTORY), PROMOTED_STORE),
-                reaching(DiskScope.of(2, 2, 2, 1, EXPLICIT, LATEST_LEVEL)),
+                reaching(DiskScope.of(2, 2, 2, 1, EXPLICIT, LEVEL_ONE)),
                 reaching(DiskScope.of(2, 2, 2, 0, EXPLICIT, LATE_VOTES), VOTE_FOR_LOST_STORE),
                 reaching(DiskScope.of(2, 2, 1, 0, EXPLICIT, LATE_ENTRIES)),
                 reaching(DiskScope.of(2, 2, 2, 0), LATE_STARTER_LEADS),

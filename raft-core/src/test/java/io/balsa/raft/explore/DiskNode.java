@@ -216,9 +216,11 @@ final class DiskNode {
                 disk.memberships(),
                 disk.snapshot(),
                 disk.promised());
-        Levels levels = scope.has(Option.LATEST_LEVEL) ? SupportedLevels.DEFAULT.highest() : Levels.BASELINE;
         firstEntries = new FirstEntries(
-                GroupState.first(stored, SupportedLevels.DEFAULT, levels),
+                GroupState.first(stored, SupportedLevels.DEFAULT, /* lowestApplication= */ 1)
+                        .map(first -> scope.has(Option.LEVEL_ONE) || scope.has(Option.EARLIER_ENTRY)
+                                ? new GroupState(Levels.BASELINE, first.history(), true, first.initialStores())
+                                : first),
                 stored.identity(),
                 isFirst && scope.has(Option.EARLIER_ENTRY) ? Set.of() : INITIAL.voters());
         log = new GroupLog(storage, stored, Optional.empty());

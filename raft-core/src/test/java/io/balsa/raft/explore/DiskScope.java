@@ -21,8 +21,8 @@ record DiskScope(int elections, int entries, int wipes, int restarts, Set<Option
         EARLIER_ENTRY,
         /** With an earlier release's entry, the first stores of nodes 2 and 3 have no mark either. */
         UNMARKED,
-        /** The first entry sets the latest library level instead of level 1. */
-        LATEST_LEVEL,
+        /** The first entry sets library level 1, as that of a peer of release 8 does. */
+        LEVEL_ONE,
         /** One vote or seat confirmation at a time may be delayed without limit. */
         LATE_VOTES,
         /** The delayed message may be a vote request, an entry or an acknowledgement. */

@@ -330,7 +330,7 @@ class AddressesTest {
         assertThatThrownBy(builder("a", "b").config(config)::build)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll(
-                        "maxCommandBytes", "maxBatchBytes", "pieceBytes", "divergenceInterval", "4096");
+                        "maxCommandBytes", "maxBatchBytes", "chunkBytes", "divergenceInterval", "4096");
     }
 
     @Test
@@ -343,7 +343,7 @@ class AddressesTest {
 
         try (RaftNode node = builder("a", "b").config(config).build()) {
             assertThatThrownBy(() -> node.membership().addLearner(3, "c".repeat(1024)))
-                    .hasMessageContaining("pieceBytes");
+                    .hasMessageContaining("chunkBytes");
         }
     }
 

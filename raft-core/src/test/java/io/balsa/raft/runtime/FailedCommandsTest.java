@@ -143,45 +143,28 @@ class FailedCommandsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4, 5})
-    void aCommandFailsAtEveryLevelAndEndsRollbackBelowLevel5(int level) {
+    void aCommandFailsAtEveryLevel(int level) {
         startAt(level);
 
         CompletableFuture<Applied> forwarded = cluster.propose(cluster.follower(), "duplicate");
         cluster.advance(Duration.ofSeconds(1));
-        long index = cluster.node(leader).status().lastIndex();
 
         SteppedNode.assertRefused(forwarded, ProposalRefusedException.Reason.INVALID);
-        // These followers stand for earlier releases, which cannot decode the reply with the code.
-        assertThat(failureOf(forwarded).getCause() instanceof CommandFailedException)
-                .isEqualTo(level == 5);
+        assertThat(codeOf(forwarded)).isEqualTo(19);
         assertThat(codeOf(cluster.propose(leader, "duplicate"))).isEqualTo(19);
         assertThat(cluster.propose(leader, "2").join().result()).asString().isEqualTo("2");
-        ALL.forEach(id -> assertThat(facts(id).rollbackEnd()).isEqualTo(level == 5 ? 0 : index));
     }
 
     @Test
-    void aFollowerOfThisReleaseGetsTheCodeBeforeTheLastMemberHasStarted() {
+    void aFollowerGetsTheCodeBeforeTheLastMemberHasStarted() {
         start();
         restartEmpty(List.of(1L, 2L));
 
         CompletableFuture<Applied> forwarded = cluster.propose(3 - leader, "duplicate");
         cluster.advance(Duration.ofSeconds(1));
 
-        assertThat(cluster.node(leader).levels()).contains(Levels.BASELINE);
+        assertThat(cluster.node(leader).levels()).contains(new Levels(6, 1));
         assertThat(codeOf(forwarded)).isEqualTo(19);
-    }
-
-    @Test
-    void aStoredFailureStillEndsRollbackAfterARestart() {
-        startAt(4);
-        assertThat(openSession().propose(bytes("duplicate"))).isNotNull();
-        cluster.advance(Duration.ofMillis(100));
-        long index = facts(leader).rollbackEnd();
-
-        restartAll();
-
-        assertThat(databases.get(leader).calls).doesNotContain("+duplicate");
-        assertThat(facts(leader).rollbackEnd()).isPositive().isEqualTo(index);
     }
 
     @ParameterizedTest
@@ -214,7 +197,6 @@ class FailedCommandsTest {
         assertThat(writes.subList(1, 5)).map(FailedCommandsTest::codeOf).containsExactly(7, 7, 1, 1);
         assertThat(Set.copyOf(undone))
                 .isEqualTo(level == 5 ? Set.of("passed", "wrapped") : Set.of("passed", "wrapped", "translated"));
-        assertThat(facts(leader).rollbackEnd()).isPositive();
     }
 
     @ParameterizedTest
@@ -231,7 +213,6 @@ class FailedCommandsTest {
 
         assertThat(cluster.propose(leader, "2").join().result()).asString().isEqualTo("7");
         assertThat(facts(leader).skippedIndexes()).containsExactly(failure.firstIndex());
-        assertThat(facts(leader).rollbackEnd()).isEqualTo(failure.firstIndex());
     }
 
     @Test

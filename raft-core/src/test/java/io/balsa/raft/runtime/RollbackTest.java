@@ -14,9 +14,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.RepairRequest;
-import io.balsa.raft.message.TermStarts;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
@@ -221,24 +219,6 @@ class RollbackTest {
         upgradeFromLevel4();
 
         theLastCopySurvivesTheRollbackOfAMajority(20, false, true);
-    }
-
-    @Test
-    void aFollowerThatReturnsToAnEarlierReleaseIsSentNoTerms() {
-        upgradeFromLevel4();
-        cluster.stop(second);
-        write(5, "later");
-        compact(first);
-        cluster.levels = LEVEL_4;
-        cluster.loses = message ->
-                message instanceof InstallSnapshot chunk && !chunk.terms().equals(TermStarts.NONE);
-
-        cluster.start(second);
-        cluster.advance(WHILE);
-
-        assertThat(cluster.node(second).status().appliedIndex())
-                .isEqualTo(cluster.node(first).status().lastIndex());
-        assertThat(cluster.sent(InstallSnapshot.class)).isNotEmpty();
     }
 
     private void assertStandsAside(long id) {

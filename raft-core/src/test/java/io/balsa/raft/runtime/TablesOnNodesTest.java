@@ -14,7 +14,6 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.StateTable;
@@ -528,15 +527,13 @@ class TablesOnNodesTest {
     }
 
     @Test
-    void theFirstCommandOfANewClusterWaitsForTheLevel() {
+    void theFirstCommandOfANewClusterIsUndoneWhileAMemberIsLate() {
         create(6);
-        cluster.loses = LevelReply.class::isInstance;
+        cluster.stop(3);
         leader = cluster.awaitLeader();
-        CompletableFuture<Applied> first = cluster.propose(leader, register(TablesOnNodesTest::writeAndFail));
-        assertThat(first).isNotDone();
 
-        cluster.loses = message -> false;
-        List.copyOf(cluster.lost).forEach(cluster::deliver);
+        CompletableFuture<Applied> first = cluster.propose(leader, register(TablesOnNodesTest::writeAndFail));
+        cluster.start(3);
         cluster.advance(Duration.ofSeconds(1));
 
         assertThat(first).isCompletedExceptionally();

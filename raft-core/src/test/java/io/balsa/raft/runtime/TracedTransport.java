@@ -45,6 +45,7 @@ public final class TracedTransport implements Transport {
     Optional<String> failure = Optional.empty();
     Stamp lastStamp = Stamp.ABSENT;
     long lastNonce;
+    private Stamp shared = Stamp.ABSENT;
     private boolean probing;
     private @Nullable Receiver receiver;
 
@@ -84,7 +85,25 @@ public final class TracedTransport implements Transport {
         return started;
     }
 
+    /** Delivers a message from a peer that shares the history and levels of this node's latest stamp, if there was one. */
     public void receive(Message message) {
+        if (shared.history().exists()) {
+            receive(
+                    new Stamp(
+                            shared.history(),
+                            shared.established(),
+                            shared.levels(),
+                            SupportedLevels.DEFAULT,
+                            0,
+                            0,
+                            Readiness.READY),
+                    message);
+        } else {
+            receiveUnstamped(message);
+        }
+    }
+
+    void receiveUnstamped(Message message) {
         receive(message.from(), Sender.GROUP, new Frame(0, Lane.URGENT, MessageCodec.encode(message)).joined());
     }
 
@@ -125,6 +144,7 @@ public final class TracedTransport implements Transport {
     public void send(NodeId to, Frame frame) {
         Message message = MessageCodec.decode(frame.joined());
         lastStamp = Stamp.of(frame.joined(), message);
+        shared = lastStamp.isAbsent() ? shared : lastStamp;
         if (message instanceof LevelProbe probe && probe.nonce() != LevelProbe.NO_SURVEY) {
             lastNonce = probe.nonce();
         }

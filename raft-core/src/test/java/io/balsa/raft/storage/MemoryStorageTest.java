@@ -38,14 +38,13 @@ class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("keeps its initial membership, and also reports it through the deprecated accessor")
-    @SuppressWarnings("deprecation")
+    @DisplayName("keeps its initial membership")
     void keepsInitialMembership() {
         memory.close();
 
         StoredState state = memory.open(SELF, Membership.ofVoters(List.of(Member.of(1, "ignored"))));
 
-        assertThat(state.initialMembership()).isEqualTo(INITIAL_MEMBERSHIP).isEqualTo(state.founding());
+        assertThat(state.initialMembership()).isEqualTo(INITIAL_MEMBERSHIP);
     }
 
     @Test

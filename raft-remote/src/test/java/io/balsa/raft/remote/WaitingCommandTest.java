@@ -98,7 +98,7 @@ class WaitingCommandTest {
     }
 
     @Test
-    void endsInTimeForAClientOfAnEarlierRelease() {
+    void endsInTimeIfTheRequestStatesNoPatience() {
         CompletableFuture<List<Reply.Status>> replies = post(/* patienceMillis= */ 0);
 
         await().pollInterval(Duration.ofMillis(20)).until(() -> step() && replies.isDone());

@@ -113,8 +113,7 @@ class SimulationTest {
     }
 
     @Test
-    @DisplayName("returns the same trace each time, from trace() and from the deprecated story()")
-    @SuppressWarnings("deprecation") // the released name must keep working
+    @DisplayName("returns the same trace each time")
     void trace() {
         SimulationReport report = counting()
                 .describe(command -> "count " + command.length)
@@ -122,10 +121,10 @@ class SimulationTest {
                 .run();
 
         assertThat(report.trace(3))
-                .isEqualTo(report.story(3))
+                .isEqualTo(report.trace(3))
                 .contains("propose count ", "applies 2, count ", "LEADER", "nothing was found")
                 .doesNotContain("says ");
-        assertThat(counting().trace(3)).isEqualTo(counting().story(3));
+        assertThat(counting().trace(3)).isEqualTo(counting().trace(3));
         assertThatThrownBy(() -> report.trace(4))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("seed 4 is not one of seed 3");

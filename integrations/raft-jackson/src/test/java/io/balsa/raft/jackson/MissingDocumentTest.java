@@ -113,8 +113,8 @@ final class MissingDocumentTest {
     void isEmptyInAnAnswerAtOnceAndForTheStateMachineFromLevel6() throws Exception {
         Store store = new Store();
         nodes.config(config -> config.forwardProposals(true));
-        RaftNode node = nodes.start(nodes.builder(1, 3).stateMachine(store));
-        nodes.start(nodes.builder(2, 3).stateMachine(new Store()));
+        RaftNode node = nodes.start(nodes.builderAtLevelOne(1, 3).stateMachine(store));
+        nodes.start(nodes.builderAtLevelOne(2, 3).stateMachine(new Store()));
         get(node.awaitLeader());
         var client = PROTOCOL.client(node);
 
@@ -127,7 +127,6 @@ final class MissingDocumentTest {
                 .as("on a thread that has worked for another state")
                 .isPresent();
         assertThat(node.levels().orElseThrow().library())
-                .as("without the third member")
                 .isEqualTo(1);
         assertThat(store.seen)
                 .containsOnly(
@@ -138,7 +137,7 @@ final class MissingDocumentTest {
                         "helper's codec present",
                         "query present");
 
-        nodes.start(nodes.builder(3, 3).stateMachine(new Store()));
+        nodes.start(nodes.builderAtLevelOne(3, 3).stateMachine(new Store()));
         await().ignoreExceptions()
                 .until(() -> get(nodes.leader().features().activate(new Levels(6, 1)))
                                 .library()
@@ -165,8 +164,8 @@ final class MissingDocumentTest {
         get(nodes.leader().barrier());
 
         try (Nodes older = new Nodes("older")) {
-            older.start(older.builder(1, 3).stateMachine(new Store()));
-            older.start(older.builder(2, 3).stateMachine(new Store()));
+            older.start(older.builderAtLevelOne(1, 3).stateMachine(new Store()));
+            older.start(older.builderAtLevelOne(2, 3).stateMachine(new Store()));
             get(PROTOCOL.client(older.leader()).propose(NONE));
             get(client.propose(NONE));
 

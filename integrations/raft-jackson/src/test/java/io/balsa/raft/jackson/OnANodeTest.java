@@ -37,7 +37,7 @@ final class OnANodeTest {
             byte[] written =
                     leader.propose(new byte[1]).get(30, TimeUnit.SECONDS).result();
 
-            assertThat(leader.levels().orElseThrow().library()).isEqualTo(1);
+            assertThat(leader.levels().orElseThrow().library()).isEqualTo(6);
             assertThat(written).asString(UTF_8).isEqualTo(new String(codec.encode(shape), UTF_8));
         }
     }

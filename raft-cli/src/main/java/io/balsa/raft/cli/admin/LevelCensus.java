@@ -79,8 +79,7 @@ final class LevelCensus {
         active.forEach((levels, count) -> lines.add(Output.groups(count.groups) + " at " + levels
                 + (active.size() > 1 ? ", such as group " + count.example : "")));
         supported.forEach((id, ranges) -> ranges.forEach(range -> lines.add("node " + id + " supports " + range)));
-        silent.forEach(id -> lines.add(
-                "node " + id + " did not report for some groups: it is unreachable or runs an older release"));
+        silent.forEach(id -> lines.add("node " + id + " did not report for some groups: it is unreachable"));
         return lines;
     }
 

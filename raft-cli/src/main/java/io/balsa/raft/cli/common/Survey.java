@@ -50,7 +50,7 @@ public final class Survey {
         return report.has("totals");
     }
 
-    /** The index of the membership in a members, health or status report; -1 if an earlier release does not report it. */
+    /** The index of the membership in a members, health or status report; -1 if the report has none. */
     public static long membershipIndex(JsonNode report) {
         return report.path("index")
                 .asLong(report.path("membershipIndex")

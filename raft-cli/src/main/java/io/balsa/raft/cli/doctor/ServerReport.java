@@ -42,7 +42,7 @@ record ServerReport(
     record Host(boolean live) {}
 
     /**
-     * A link that is down, or will be once it has to reconnect. Older releases report only the reason.
+     * A link that is down, or will be once it has to reconnect.
      *
      * @param neverWorked whether no connection to that address has ever been opened
      * @param connected whether a connection to a former address is still open
@@ -89,7 +89,7 @@ record ServerReport(
                         .map(host -> new Host(host.path("live").asBoolean(false))));
     }
 
-    /** A note on the server's lag and queueing, unless both are negligible. Older releases report neither. */
+    /** A note on the server's lag and queueing, unless both are negligible. */
     static Optional<String> delaysIn(JsonNode json) {
         double lag = json.path("applyLagSeconds").asDouble(0);
         double delay = json.path("queueDelaySeconds").asDouble(0);

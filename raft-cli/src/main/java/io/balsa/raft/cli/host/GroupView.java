@@ -208,7 +208,8 @@ public record GroupView(Replica current, SortedMap<Long, Replica> replicas) {
         List<Long> absent =
                 current.voters().stream().filter(id -> !running.contains(id)).toList();
         return "group " + group() + " has no leader, because " + waiting + " of its voters " + current.voters()
-                + " may lack entries: " + (absent.isEmpty() ? "" : "start " + absent + ", and ")
-                + "upgrade any voter that runs an older release. Only if no leader follows, see 'Quorum loss' in docs/operating/recovery.md";
+                + " may lack entries: "
+                + (absent.isEmpty() ? "check that the voters reach each other" : "start " + absent)
+                + ". Only if no leader follows, see 'Quorum loss' in docs/operating/recovery.md";
     }
 }

@@ -120,23 +120,6 @@ class ApplyFindingsTest {
     }
 
     @Test
-    void belowLevel5EveryMemberNeedsThisRelease() {
-        ObjectNode earlier = atLevel(4, running(3));
-        ObjectNode past = current(atLevel(4, skipping(running(2)))).put("appliedIndex", 12);
-        ObjectNode ignoring = stopped(1);
-        ignoring.withObjectProperty("applyFailure").put("skippable", false);
-
-        assertThat(advice(current(stopped(1)), current(stopped(2)), earlier))
-                .contains("Nodes [3] run a release", "upgrade Balsa")
-                .doesNotContain(SKIP);
-        assertThat(advice(ignoring, past, current(running(3)))).contains("Nodes [1] run a release");
-        assertThat(advice(current(stopped(1)), current(stopped(2)), current(earlier)))
-                .contains(SKIP);
-        assertThat(advice(current(stopped(1)), current(stopped(2)), atLevel(5, running(3))))
-                .contains(SKIP);
-    }
-
-    @Test
     void notesAnUpgradeThatEveryMemberSupports() {
         ObjectNode first = current(atLevel(4, running(1)));
         ObjectNode second = current(atLevel(4, running(2)));
@@ -149,14 +132,6 @@ class ApplyFindingsTest {
         assertThat(levelNotes(first, second)).isEmpty();
         assertThat(levelNotes(atLevel(5, first), atLevel(5, second), current(atLevel(5, running(3)))))
                 .isEmpty();
-    }
-
-    @Test
-    void notesTheFirstCommandThatEndsRollback() {
-        assertThat(levelNotes(running(1).put("rollbackEnd", 9), running(2).put("rollbackEnd", 4), running(3)))
-                .singleElement()
-                .asString()
-                .contains("no rollback", "index 4");
     }
 
     private static List<String> levelNotes(ObjectNode... rows) {
@@ -228,16 +203,6 @@ class ApplyFindingsTest {
                 .contains("has stalled", "--never-applied h:10")
                 .doesNotContain(SKIP);
         assertThat(findings.stuck(Set.of("h:10")).orElseThrow().sentence()).contains(SKIP + "h:10:2 ");
-    }
-
-    @Test
-    void countsAStalledMemberOfAnEarlierRelease() {
-        ObjectNode earlier = stuck(3, 0).without("stalledCommand");
-
-        assertThat(stuckAdvice(stuck(1, 60), stuck(2, 60), earlier))
-                .contains("nodes [3] have stalled without applying it", SKIP + "h:10:2 ");
-        assertThat(stuckAdvice(stuck(1, 60), stuck(2, 60), earlier.put("replayHorizon", 10)))
-                .doesNotContain(SKIP);
     }
 
     @Test

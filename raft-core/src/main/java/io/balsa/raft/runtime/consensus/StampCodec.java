@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StampCodec {
 
-    /** The code of a load is the load plus this. Earlier releases take an unknown code for ready. */
+    /** The code of a load is the load plus this. */
     private static final int LOAD_OFFSET = 32;
 
     /** The size of the fields from the levels to the enrolled store. */
@@ -41,7 +41,6 @@ public final class StampCodec {
 
     /**
      * These values are sent as a {@linkplain #coarse coarser} one and then a byte, their index plus one, in a stamp without a position.
-     * Earlier releases ignore the byte, whereas they would take a new code for ready.
      */
     private static final List<Readiness> DETAILED =
             List.of(Readiness.RESTORING, Readiness.DISK_FULL, Readiness.DISK_STALLED);
@@ -170,15 +169,17 @@ public final class StampCodec {
         return (long) levels.library() << Integer.SIZE | levels.application();
     }
 
-    /** Whether the frame has a complete stamp with this history id and these {@linkplain #packed levels}. */
-    public static boolean matches(ByteBuffer frame, long historyId, long levels) {
+    /** Whether the frame has a complete stamp with this history id and these {@linkplain #packed levels}, and its sender supports that library level. */
+    public static boolean matches(ByteBuffer frame, long historyId, long levels, int supportedLibrary) {
         int size = MessageCodec.stampBytes(frame);
         int historyAt = frame.position() + 2;
         if (size < 2 + HistoryCodec.sizeBytes(History.NONE) || frame.getLong(historyAt) != historyId) {
             return false;
         }
         int levelsAt = historyAt + HistoryCodec.sizeAt(frame, historyAt) + 1;
-        return levelsAt + TAIL_BYTES <= frame.position() + size && frame.getLong(levelsAt) == levels;
+        return levelsAt + TAIL_BYTES <= frame.position() + size
+                && frame.getLong(levelsAt) == levels
+                && frame.getInt(levelsAt + Long.BYTES) >= supportedLibrary;
     }
 
     /** Whether a stamp that {@link #matches} has the size of one that reports a restore. Allocates nothing. */

@@ -8,7 +8,7 @@ package io.balsa.raft.runtime.request;
  */
 public record Patience(long leftNanos, long waitedNanos) {
 
-    /** Stands for a time that a client of an earlier release has not stated. */
+    /** Stands for a time that the request does not state. */
     public static final long UNLIMITED_NANOS = Long.MAX_VALUE / 4;
 
     public static final Patience UNSTATED = new Patience(UNLIMITED_NANOS, UNLIMITED_NANOS);

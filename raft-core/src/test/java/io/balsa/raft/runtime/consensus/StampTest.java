@@ -21,14 +21,14 @@ final class StampTest {
     private final SplittableRandom random = new SplittableRandom(1);
 
     @Test
-    void matchesAFrameExactlyIfItsDecodedStampHasTheHistoryAndLevels() {
+    void matchesAFrameExactlyIfItsDecodedStampHasTheHistoryAndLevelsAndIsOfASupportedRelease() {
         int matches = 0;
         for (int i = 0; i < 10_000; i++) {
             ByteBuffer frame = randomFrame();
             long history = random.nextLong(1, 3);
             Levels levels = randomLevels();
 
-            boolean matched = StampCodec.matches(frame, history, StampCodec.packed(levels));
+            boolean matched = StampCodec.matches(frame, history, StampCodec.packed(levels), /* supportedLibrary= */ 6);
 
             assertThat(matched).as("frame %d", i).isEqualTo(decodesTo(frame, history, levels));
             matches += matched ? 1 : 0;
@@ -80,7 +80,7 @@ final class StampTest {
 
     @ParameterizedTest
     @CsvSource({"RESTORING, 2, 1, BEHIND", "DISK_FULL, 3, 2, UNABLE", "DISK_STALLED, 3, 3, UNABLE"})
-    void aDetailFollowsACodeThatEarlierReleasesKnow(Readiness readiness, byte code, byte detail, Readiness coarse) {
+    void aDetailFollowsACoarserCode(Readiness readiness, byte code, byte detail, Readiness coarse) {
         Stamp stamp = new Stamp(History.NONE, true, Levels.BASELINE, SupportedLevels.DEFAULT, 5, 0, readiness);
         ByteBuffer frame = stamp.encode();
         int last = frame.limit() - 1;
@@ -93,7 +93,9 @@ final class StampTest {
     private static boolean decodesTo(ByteBuffer frame, long history, Levels levels) {
         try {
             Stamp stamp = Stamp.of(frame);
-            return stamp.history().id() == history && stamp.levels().equals(levels);
+            return stamp.history().id() == history
+                    && stamp.levels().equals(levels)
+                    && stamp.supported().maxLibrary() >= 6;
         } catch (MalformedMessageException e) {
             return false;
         }
@@ -118,7 +120,7 @@ final class StampTest {
                 new History(random.nextLong(3), random.nextBoolean(), Collections.nCopies(random.nextInt(9), fork)),
                 random.nextBoolean(),
                 randomLevels(),
-                SupportedLevels.DEFAULT,
+                new SupportedLevels(random.nextInt(5, 8), 1, 1),
                 random.nextLong(),
                 random.nextLong(),
                 List.of(Readiness.values()).get(random.nextInt(Readiness.values().length)));

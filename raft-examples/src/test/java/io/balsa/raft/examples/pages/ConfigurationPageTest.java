@@ -123,7 +123,7 @@ class ConfigurationPageTest {
     void statesDefaults(Section section) throws IOException, ReflectiveOperationException {
         for (var row : section.rows().entrySet()) {
             String told = row.getValue().get(2);
-            Object setting = section.defaultOf(currentName(row.getKey()));
+            Object setting = section.defaultOf(row.getKey());
             List<Quantity> expected = quantitiesOf(setting).distinct().toList();
 
             assertThat(Quantity.in(told))
@@ -177,16 +177,10 @@ class ConfigurationPageTest {
         }
     }
 
-    /** A deprecated setter shares the field and the error message of its replacement. */
-    private static String currentName(String setting) {
-        return Map.of("pieceBytes", "chunkBytes", "mendFromPeers", "repairFromPeers")
-                .getOrDefault(setting, setting);
-    }
-
     /** Checks that the end of a range is accepted, and that the next value is refused with the setting's name. */
     private static void assertRangeEnd(Section section, Method setter, Quantity end, double step)
             throws ReflectiveOperationException {
-        String name = currentName(setter.getName()) + " ";
+        String name = setter.getName() + " ";
         Quantity beyond = new Quantity(end.value() + step);
 
         assertThat(section.refusalOf(setter, end)).doesNotContain(name);

@@ -203,7 +203,7 @@ public final class AdminClient {
 
     /**
      * Ends the report of a difference without a majority; see {@link io.balsa.raft.FeatureAdmin#acceptDivergence}. It can be
-     * repeated. Fails with status 409 below library level 5, and with 404 on an earlier release.
+     * repeated. Fails with status 409 below library level 5.
      */
     public JsonNode acceptDivergence() {
         return askLeader("POST", "/admin/divergence/accept", Map.of());

@@ -30,7 +30,7 @@ final class Target {
 
     /**
      * How long an endpoint waits for the group's commands. It doubles while the group is too slow for it, because a
-     * retry at another endpoint, or at one of an earlier release, is another entry that keeps the group slow.
+     * retry at another endpoint is another entry that keeps the group slow.
      */
     long commandWaitNanos;
 

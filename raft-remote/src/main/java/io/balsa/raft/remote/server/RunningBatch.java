@@ -55,7 +55,7 @@ public final class RunningBatch implements AutoCloseable {
     private final Reply directory;
     private final int items;
     private final long waitNanos;
-    private final Optional<Patience> patience; // empty for a client of an earlier release
+    private final Optional<Patience> patience; // empty if the request states none, as a batch of reads does
     private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
     private final Map<Integer, Consumer<Reply>> beforeReplies = new ConcurrentHashMap<>(); // by item
     private final Map<RaftNode, Commands> commands = new HashMap<>(); // starting thread only

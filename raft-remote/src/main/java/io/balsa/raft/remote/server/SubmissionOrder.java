@@ -9,8 +9,8 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Puts a session's oldest commands first, because a busy node accepts only the first few of a batch. Clients of earlier releases send their
- * retries after newer commands, so their oldest would otherwise time out.
+ * Puts a session's oldest commands first, because a busy node accepts only the first few of a batch. A client sends the retry of an
+ * unknown outcome after newer commands, so its oldest would otherwise time out.
  */
 final class SubmissionOrder {
 

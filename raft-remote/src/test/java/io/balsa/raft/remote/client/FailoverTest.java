@@ -6,7 +6,6 @@ import static io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour.PROMPT;
 import static io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour.REDIRECTS_TO_FIRST;
 import static io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour.SILENT;
 import static io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour.SLOW;
-import static io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour.SLOW_AND_OLD;
 import static io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour.STALLED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -161,17 +160,6 @@ class FailoverTest {
 
         assertThat(read).isCompleted();
         assertThat(endpoints.receivers).containsExactly(0);
-    }
-
-    @Test
-    void aSlowQueryGetsMoreTimeFromEndpointsOfAnEarlierRelease() {
-        ScriptedEndpoints endpoints = new ScriptedEndpoints(SLOW_AND_OLD, SLOW_AND_OLD, SLOW_AND_OLD);
-
-        var read = endpoints.client(30_000).send(READ, Completion.ON_EXECUTOR);
-        endpoints.finish(read);
-
-        assertThat(read).isCompleted();
-        assertThat(endpoints.waits).containsExactly(3000, 6000);
     }
 
     @Test

@@ -31,8 +31,6 @@ final class ScriptedEndpoints implements Environment {
         DELETED_GROUP,
         /** Keeps the response open until the results are there. */
         SLOW,
-        /** Like an earlier release, ends the response after the batch's wait. */
-        SLOW_AND_OLD,
         /** A proxy without its server, or an endpoint of another cluster. */
         FOREIGN,
         REDIRECTS_TO_FIRST
@@ -163,7 +161,6 @@ final class ScriptedEndpoints implements Environment {
             case LACKS_GROUP -> in(1, () -> exchange.reply(Reply.Status.UNKNOWN_GROUP, "no replica"));
             case DELETED_GROUP -> in(1, () -> exchange.reply(Reply.Status.DELETED_GROUP, "deleted"));
             case SLOW -> in(SLOW_MILLIS, succeed);
-            case SLOW_AND_OLD -> in(Math.min(SLOW_MILLIS, waitMillis), SLOW_MILLIS < waitMillis ? succeed : expire);
             default ->
                 in(1, () -> exchange.reply(Reply.Status.REDIRECT, address(0).toString()));
         }

@@ -255,13 +255,11 @@ class StoreInspectionTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void returnsTheInitialMembershipUnderEitherName() {
+    void returnsTheInitialMembership() {
         try (StoreInspection store = StoreInspection.on(closedStore())) {
             StoreReport report = store.overview(StoreInspection.Progress.NONE);
 
-            assertThat(List.of(
-                            store.initialMembership(), store.founding(), report.initialMembership(), report.founding()))
+            assertThat(List.of(store.initialMembership(), report.initialMembership()))
                     .containsOnly(INITIAL_MEMBERSHIP);
         }
     }

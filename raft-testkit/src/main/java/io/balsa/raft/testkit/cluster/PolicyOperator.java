@@ -129,7 +129,7 @@ final class PolicyOperator {
         });
     }
 
-    /** Whether the cluster lacks the feature level that a pause needs. A new cluster reaches it once all members reply at the same time. */
+    /** Whether the cluster lacks the feature level that a pause needs. */
     private static boolean lacksLevel(Throwable failure) {
         return Ledger.raftException(failure).orElse(null) instanceof ChangeRefusedException refused
                 && refused.reason() == ChangeRefusal.LEVEL_NOT_SUPPORTED;

@@ -72,7 +72,6 @@ class PeerAddressTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
     void isNotLearnedFromTheHolderOfAnotherNodesCertificate(@TempDir Path directory) throws Exception {
         TestAuthority authority = new TestAuthority("authority", directory);
         Tls tlsOfTwo = authority.tls(authority.issue(2));
@@ -85,7 +84,6 @@ class PeerAddressTest {
             two.send(three, 1);
 
             assertThat(two.transport.framesToUnknownPeers()).isOne();
-            assertThat(two.transport.framesToStrangers()).isOne();
         }
     }
 

@@ -28,7 +28,7 @@ final class MemberVersions {
         reports = List.copyOf(next);
     }
 
-    /** Forgets a member that has restarted, perhaps with a release that reports no versions. */
+    /** Forgets a member that has restarted, perhaps with a build that has other versions. */
     void forget(NodeId server) {
         reports = without(report -> report.from().equals(server));
     }

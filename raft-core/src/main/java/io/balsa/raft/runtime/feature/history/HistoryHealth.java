@@ -60,6 +60,14 @@ public final class HistoryHealth {
         }
     }
 
+    void onTooOld(NodeId id) {
+        report(
+                id,
+                RaftHealth.Kind.LEVEL_NOT_SUPPORTED,
+                "node " + id.value() + " runs a release before 8, so this node ignores it;"
+                        + " stop all nodes and upgrade them together, or go through release 8");
+    }
+
     void onOutdated(NodeId id, SupportedLevels supported, Levels active) {
         report(
                 id,

@@ -114,7 +114,7 @@ public final class SplitMonitor implements Duty, MessageFilter {
         }
         foreign.entrySet().removeIf(known -> !isRecent(known.getValue()));
         ForeignPeer before = foreign.get(id);
-        // An older release's reply never mentions a leader, so it must not cancel that leader's heartbeats.
+        // A message that mentions no leader must not cancel that leader's heartbeats.
         if (before == null ? foreign.size() >= Membership.MAX_MEMBERS : before.hasLeader && !hasLeader) {
             return;
         }

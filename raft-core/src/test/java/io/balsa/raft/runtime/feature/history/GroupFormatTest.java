@@ -77,8 +77,8 @@ final class GroupFormatTest {
     }
 
     @Test
-    void aNewClusterMarksItsStableFormatInAWayThatEarlierReleasesAccept() {
-        GroupState pinned = STATE.keeping(ValueFormat.STABLE, 4);
+    void theStableFormatIsMarkedByAMemberBelowLevelThree() {
+        GroupState pinned = STATE.keeping(ValueFormat.STABLE);
         String hex = "0201" + "0000000200000003" + HISTORY_HEX + "00000002" + "00000000000000080000000000000009"
                 + "7f434f44454300000000000000000000";
 
@@ -91,33 +91,22 @@ final class GroupFormatTest {
 
     @Test
     void anUpgradedClusterFlagsItsOriginalFormat() {
-        GroupState pinned = new GroupState(new Levels(4, 3), HISTORY, true, STATE.enrolledStores())
-                .keeping(ValueFormat.ORIGINAL, 4);
+        GroupState pinned =
+                new GroupState(new Levels(4, 3), HISTORY, true, STATE.enrolledStores()).keeping(ValueFormat.ORIGINAL);
         String hex = "0209" + "0000000400000003" + HISTORY_HEX + "00000001" + "00000000000000080000000000000009";
 
         assertThat(HexFormat.of().formatHex(pinned.encode())).isEqualTo(hex);
         assertThat(GroupState.decode(bytes(hex))).isEqualTo(pinned);
-        assertThat(pinned.confirm().withPolicyPaused(true).byFirstLeader(STATE).valueFormat())
-                .isSameAs(ValueFormat.ORIGINAL.withLevel(4));
+        assertThat(pinned.confirm().withPolicyPaused(true).valueFormat()).isSameAs(ValueFormat.ORIGINAL.withLevel(4));
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "ORIGINAL, 2, 4, ORIGINAL",
-        "ORIGINAL, 3, 4, ORIGINAL",
-        "ORIGINAL, 4, 4, ORIGINAL",
-        "ORIGINAL, 3, 3, STABLE",
-        "STABLE, 2, 4, STABLE",
-        "STABLE, 4, 4, STABLE",
-        "STABLE, 3, 3, STABLE",
-        "STABLE, 2, 2, ORIGINAL"
-    })
-    void anActivationKeepsTheFormatUnlessAnEarlierReleaseWouldWriteAnother(
-            String before, int level, int commonLevel, String after) {
+    @CsvSource({"ORIGINAL, 2", "ORIGINAL, 3", "ORIGINAL, 6", "STABLE, 2", "STABLE, 3", "STABLE, 6"})
+    void anActivationKeepsTheFormat(String encoding, int level) {
         GroupState activation = new GroupState(new Levels(level, 2), HISTORY, false, STATE.enrolledStores());
 
-        assertThat(activation.keeping(format(before), commonLevel).valueFormat())
-                .isSameAs(format(after).withLevel(level));
+        assertThat(activation.keeping(format(encoding)).valueFormat())
+                .isSameAs(format(encoding).withLevel(level));
     }
 
     private static ValueFormat format(String encoding) {
@@ -125,17 +114,15 @@ final class GroupFormatTest {
     }
 
     @Test
-    void onlyTheFirstLeadersStepToLevelThreeIsMarkedAsInitial() {
+    void theInitialMarkOfAStoredActivationIsReadAndEndsWithItsConfirmation() {
         GroupState three = new GroupState(new Levels(3, 3), HISTORY, false, STATE.enrolledStores());
-        GroupState two = new GroupState(STATE.levels(), HISTORY, false, STATE.enrolledStores());
         String hex = "0202" + "00000003" + STATE_HEX.substring(12);
 
-        assertThat(HexFormat.of().formatHex(three.byFirstLeader(STATE).encode()))
-                .isEqualTo(hex);
-        assertThat(GroupState.decode(bytes(hex))).isEqualTo(three.byFirstLeader(STATE));
-        assertThat(three.byFirstLeader(STATE).confirm()).isEqualTo(three.confirm());
-        assertThat(three.byFirstLeader(three)).isEqualTo(three);
-        assertThat(two.byFirstLeader(GroupState.BASELINE)).isEqualTo(two);
+        GroupState marked = GroupState.decode(bytes(hex));
+
+        assertThat(marked.initial()).isTrue();
+        assertThat(HexFormat.of().formatHex(marked.encode())).isEqualTo(hex);
+        assertThat(marked.confirm()).isEqualTo(three.confirm());
     }
 
     @Test

@@ -32,7 +32,7 @@ class PeerLinksTest {
     @Test
     void aLateMessageDoesNotHideThatTheLeaderWasRolledBack() {
         RaftCore core = core();
-        PeerLinks links = new PeerLinks(core, () -> 0, TIMEOUT);
+        PeerLinks links = new PeerLinks(core, () -> 0, TIMEOUT, Levels.LATEST_LIBRARY);
         links.learn(supporting(1), heartbeat(5));
         core.step(new Input.Received(heartbeat(5)));
 

@@ -37,7 +37,7 @@ public final class SteppedGate {
         this.log = log;
         this.rules = rules;
         this.firstEntries = firstEntries;
-        links = new PeerLinks(core, () -> 0, /* timeoutNanos= */ 0);
+        links = new PeerLinks(core, () -> 0, /* timeoutNanos= */ 0, SupportedLevels.DEFAULT.maxLibrary());
         stamper = new Stamper(core, log, rules, links, SupportedLevels.DEFAULT);
         probes = new HistoryProbes(core, rules, links, stamper, transport, /* nowNanos= */ 0);
     }

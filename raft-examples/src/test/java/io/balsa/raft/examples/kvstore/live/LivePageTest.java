@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.balsa.raft.remote.live.Controls;
+import io.balsa.raft.remote.live.LivePage;
+import io.balsa.raft.remote.live.LiveStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,7 +30,6 @@ import org.junit.jupiter.api.Timeout;
 
 @DisplayName("LivePageTest: The live page")
 @Timeout(60)
-@SuppressWarnings("deprecation") // the test uses the released names, to cover them too
 @Tag("long")
 class LivePageTest {
 

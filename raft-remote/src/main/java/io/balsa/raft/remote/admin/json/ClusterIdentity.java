@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Tells clusters apart. An advertised address may lead to another cluster: it can be outdated, or mean another machine to the
- * caller. Unknown parts are empty and match anything, because older releases and joining nodes do not report them.
+ * caller. Unknown parts are empty and match anything, because joining nodes do not report them.
  *
  * @param peers the members' peer addresses by node id, which stand in for an unknown history id
  */

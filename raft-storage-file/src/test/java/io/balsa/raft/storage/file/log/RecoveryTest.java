@@ -259,11 +259,8 @@ class RecoveryTest {
         }
     }
 
-    @SuppressWarnings("deprecation") // checks the former names too
     private static void countOutcomes(Map<String, Integer> seen, Recovery recovery) {
         count(seen, "all", /* happened= */ true);
-        assertThat(recovery.founded()).isEqualTo(recovery.created());
-        assertThat(recovery.mending()).isEqualTo(recovery.repair());
         count(seen, "created", recovery.created());
         count(seen, "closed", recovery.closed());
         count(seen, "slot lost", recovery.slotLost());

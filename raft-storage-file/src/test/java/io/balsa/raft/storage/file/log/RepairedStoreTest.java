@@ -109,19 +109,16 @@ class RepairedStoreTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void isRepairedOrRefusedUnderEitherNameOfTheSetting() {
+    void isRepairedOrRefusedAsTheSettingSays() {
         FaultyDisk disk = store();
         flip(disk, FIRST_SEGMENT, SECOND_RECORD + 100);
         FileStorage.Builder builder = FileStorage.builder(disk).segmentBytes(Workload.SEGMENT_BYTES);
 
-        FileStorage offByOldName = builder.mendFromPeers(false).build();
-        FileStorage off = builder.repairFromPeers(true).repairFromPeers(false).build();
-        FileStorage onByOldName = builder.mendFromPeers(true).build();
+        FileStorage off = builder.repairFromPeers(false).build();
+        FileStorage on = builder.repairFromPeers(true).build();
 
-        assertThatThrownBy(() -> open(offByOldName)).isInstanceOf(CorruptionException.class);
         assertThatThrownBy(() -> open(off)).isInstanceOf(CorruptionException.class);
-        assertThat(open(onByOldName).promised()).isEqualTo(LAST);
+        assertThat(open(on).promised()).isEqualTo(LAST);
     }
 
     @Test

@@ -205,7 +205,7 @@ public final class Dialer {
         return !response.headers().firstValue(Hello.PROTOCOL).orElse("1").equals("1");
     }
 
-    /** The size of the largest frame that the peer receives. An earlier release does not say, and has the default limit at most. */
+    /** The size of the largest frame that the peer receives. The default limit applies if the response names none. */
     static int frameBytesOf(HttpResponse<Void> response) {
         try {
             return response.headers()

@@ -14,7 +14,7 @@ import java.util.function.Function;
  * @param incarnation a random number that distinguishes the sender from another process with the same id
  * @param session present in a probe, which opens no stream, but asks whether this session's stream is still being
  *     received
- * @param address the sender's advertised address, not validated; empty if it has none or is an older release
+ * @param address the sender's advertised address, not validated; empty if it has none
  */
 public record Hello(
         NodeIdentity sender,
@@ -40,7 +40,7 @@ public record Hello(
     /** Response header: the id of the responding node. */
     public static final String NODE = "raft-node";
 
-    /** Response header: the size of the largest frame that the node receives. Earlier releases omit it. */
+    /** Response header: the size of the largest frame that the node receives. */
     public static final String MAX_FRAME = "raft-max-frame";
 
     /** Response header of a refusal: the reason, in one sentence. */

@@ -12,7 +12,7 @@ public interface ListedPeers {
 
     /**
      * Asks which process answers as this peer at an address, and passes its incarnation to the consumer. Passes nothing
-     * if no such process answers, if it runs an older release, or while an earlier question to the peer is open.
+     * if no such process answers or while an earlier question to the peer is open.
      */
     void identify(NodeId peer, Address address, LongConsumer onIncarnation);
 

@@ -33,7 +33,7 @@ final class UpgradeScenario {
 
     private final ScriptedRun cluster;
     private final Draws draws;
-    private final SupportedLevels oldLevels;
+    private final SupportedLevels firstLevels;
     private final Set<Integer> everUpgraded = new TreeSet<>();
     private List<String> longestJournal = List.of();
 
@@ -41,21 +41,24 @@ final class UpgradeScenario {
         cluster = new ScriptedRun(Plan.scripted(seed, config -> {}).withTransientFaults(), trace);
         cluster.expectStops(levels -> !levels.includes(TARGET));
         draws = Draws.stream(seed, "upgrade scenario");
-        oldLevels = new SupportedLevels(
+        firstLevels = new SupportedLevels(
                 1 + draws.nextInt(Levels.LATEST_LIBRARY), /* minApplication= */ 1, /* maxApplication= */ 1);
     }
 
     void run(Coverage coverage) {
         for (int id = 1; id <= 4; id++) {
-            cluster.start(cluster.newStore(id, List.of(1, 2, 3)), oldLevels);
+            cluster.start(cluster.newStore(id, List.of(1, 2, 3)), firstLevels);
         }
         cluster.write("before", 1, 2, 3);
+        for (int id = 1; id <= 4; id++) {
+            restartWith(id, SupportedLevels.DEFAULT); // nodes of older releases are upgraded together
+        }
         cluster.perhapsStartClients();
         for (int step = 0; step < 12; step++) {
             sendRequests(step);
             cluster.advance(draws.logUniform(ScriptedRun.MILLISECOND, ScriptedRun.SECOND));
             check();
-            restartWith(1 + draws.nextInt(4), draws.chance(0.85) ? UPGRADED : oldLevels);
+            restartWith(1 + draws.nextInt(4), draws.chance(0.85) ? UPGRADED : SupportedLevels.DEFAULT);
             cluster.advance(draws.between(0, ScriptedRun.SECOND / 2));
         }
         for (int id = 1; id <= 4; id++) {

@@ -30,6 +30,8 @@ final class LifecycleScenariosTest {
     private static final int SEEDS = Integer.getInteger("lifecycle.seeds", 25);
     private static final SupportedLevels LEVEL_TWO =
             new SupportedLevels(/* maxLibrary= */ 2, /* minApplication= */ 1, /* maxApplication= */ 2);
+    private static final SupportedLevels TWO_APPLICATION_LEVELS =
+            new SupportedLevels(Levels.LATEST_LIBRARY, /* minApplication= */ 1, /* maxApplication= */ 2);
 
     private final ScriptedRun cluster = ScriptedRun.unchecked(1, config -> {});
 
@@ -57,7 +59,7 @@ final class LifecycleScenariosTest {
     }
 
     @Test
-    void aNewClusterActivatesItsLibraryLevelButNoHigherApplicationLevel() {
+    void aNewClusterHasItsLibraryLevelButNoHigherApplicationLevel() {
         bootstrap(LEVEL_TWO);
 
         assertThat(status(1).active()).isEqualTo(new Levels(2, 1));
@@ -65,21 +67,10 @@ final class LifecycleScenariosTest {
     }
 
     @Test
-    void aNewClusterReachesTheLatestLibraryLevelWhateverItsApplicationLevel() {
+    void aNewClusterHasLibraryLevel6WhateverItsApplicationLevel() {
         bootstrap(new SupportedLevels(Levels.LATEST_LIBRARY, /* minApplication= */ 3, /* maxApplication= */ 4));
 
-        assertThat(status(1).active()).isEqualTo(new Levels(Levels.LATEST_LIBRARY, 3));
-    }
-
-    @Test
-    void aNewClusterStopsAtTheLevelOfItsOldestMember() {
-        cluster.start(cluster.newStore(1, List.of(1, 2, 3)), SupportedLevels.DEFAULT);
-        cluster.start(cluster.newStore(2, List.of(1, 2, 3)), SupportedLevels.DEFAULT);
-        cluster.start(cluster.newStore(3, List.of(1, 2, 3)), LEVEL_TWO);
-        cluster.write("first", 1, 2, 3);
-        cluster.advance(3 * ScriptedRun.SECOND);
-
-        assertThat(status(1).active()).isEqualTo(new Levels(2, 1));
+        assertThat(status(1).active()).isEqualTo(new Levels(6, 3));
     }
 
     @Test
@@ -88,8 +79,8 @@ final class LifecycleScenariosTest {
 
         for (int id = 1; id <= 3; id++) {
             cluster.start(cluster.get(id).store(), SupportedLevels.DEFAULT);
-            cluster.write("upgraded " + id, 1, 2, 3);
         }
+        cluster.write("upgraded", 1, 2, 3);
         cluster.advance(3 * ScriptedRun.SECOND);
 
         assertThat(status(1).active()).isEqualTo(new Levels(2, 1));
@@ -142,7 +133,7 @@ final class LifecycleScenariosTest {
 
     @Test
     void aSilentOrOutdatedLearnerBlocksActivation() {
-        bootstrap(LEVEL_TWO);
+        bootstrap(TWO_APPLICATION_LEVELS);
         cluster.retryUntilDone(node -> node.membership().addLearner(4, address(4)), 1, 2, 3);
 
         assertRefused(node -> node.features().activate(new Levels(2, 2)), "node 4 did not reply");
@@ -152,7 +143,7 @@ final class LifecycleScenariosTest {
 
     @Test
     void activationIgnoresLevelsReportedBeforeADowngrade() {
-        bootstrap(LEVEL_TWO);
+        bootstrap(TWO_APPLICATION_LEVELS);
         int leader = cluster.awaitLeader(1, 2, 3).store().id();
         assertThat(status(leader).blockers(new Levels(2, 2))).isEmpty();
 
@@ -170,7 +161,7 @@ final class LifecycleScenariosTest {
 
     @Test
     void anOutdatedJoiningNodeStopsAndNeverVotes() {
-        bootstrap(LEVEL_TWO);
+        bootstrap(TWO_APPLICATION_LEVELS);
         cluster.retryUntilDone(node -> node.features().activate(new Levels(2, 2)), 1, 2, 3);
         cluster.start(cluster.newStore(4, List.of(1, 2, 3)), SupportedLevels.DEFAULT);
 

@@ -16,14 +16,14 @@ import java.util.Optional;
  * <p>Both rules prevent the same loss. Nodes 1 and 2 commit a write while node 3 has only the first entry. Node 2 is wiped. Nothing tells
  * node 3 that the vote of node 2 comes from another store, so node 3 must hear from <em>every</em> voter that none is ahead of it.
  */
-final class EarlierReleases {
+final class UnnamedStores {
 
     private final ServerFacts server;
     private final Map<NodeId, LogPosition> logEnds =
             new SmallMap<>(); // of the initial voters that have confirmed the seat
     private boolean hasOriginalStore; // without one, every log may be a partial copy
 
-    EarlierReleases(ServerFacts server) {
+    UnnamedStores(ServerFacts server) {
         this.server = server;
     }
 
