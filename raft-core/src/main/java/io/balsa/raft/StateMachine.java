@@ -36,7 +36,8 @@ import java.util.Optional;
  * }</pre>
  *
  * <p><b>Threads.</b> The node's apply thread calls all methods, one at a time; a {@link SnapshotWriter} runs on another
- * thread. No locks are needed if all reads use {@link RaftNode#read}, which also runs on the apply thread.
+ * thread. No locks are needed if all reads use {@link RaftNode#read}, which also runs on the apply thread. A wrapper must call a typed
+ * state machine or a database adapter on that same thread.
  */
 @FunctionalInterface
 public interface StateMachine {

@@ -7,8 +7,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scan of {@link StateTable#from} on a thread that may or may not work for the running command. Finding that out can take as long as the
- * command, so the scan visits a capture until the table changes. If its own command made the change, it continues on the current rows.
+ * The scan of {@link StateTable#from} that begins on another thread than the node's. It visits a capture. If the running command takes the
+ * iterator over and writes, it continues on the current rows, as it would if the command had begun it.
  */
 final class WorkListScan<K extends Comparable<? super K>> implements Iterator<Map.Entry<K, byte[]>> {
 

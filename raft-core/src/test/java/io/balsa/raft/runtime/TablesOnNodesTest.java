@@ -33,7 +33,6 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -199,93 +198,78 @@ class TablesOnNodesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5, new [b=2]", "6, old []"})
-    void aWrapperThatAppliesOnItsOwnThreadFollowsTheLevel(int level, String contents) {
-        wrapper = machine -> command -> applyOnNewThread(machine, command);
+    @CsvSource({"5, true", "5, false", "6, true", "6, false"})
+    void aWrapperThatAppliesOnItsOwnThreadStopsTheNode(int level, boolean rebuilds) {
+        wrapper = machine -> command -> applyOnNewThread(machine, rebuilds ? rebuilt(command) : command);
         start(level);
 
-        assertThat(propose(TablesOnNodesTest::writeAndFail)).isCompletedExceptionally();
+        assertThat(propose(machine -> machine.rows.put("a", 1L))).isCompletedExceptionally();
 
-        expectEverywhere(contents);
+        assertThat(failureOf(cluster.node(leader).terminated()))
+                .hasMessageStartingWith("apply is called on thread \"executor\"")
+                .hasMessageContaining("without an executor");
     }
 
     @Test
-    void aWrapperMaySpinWhileItsOwnThreadApplies() {
+    void aStateMachineWhoseWrapperHidesARefusalServesNothingAndStopsItsNodeOnceTheyMeet() {
+        String write = register(machine -> machine.rows.put("a", 1L));
         wrapper = machine -> command -> {
-            var result = CompletableFuture.supplyAsync(() -> machine.apply(command), task -> new Thread(task).start());
-            while (!result.isDone()) {
-                Thread.onSpinWait();
+            if (!TEXT.decode(command.data()).equals(write)) {
+                return machine.apply(command);
             }
-            return result.join();
+            assertThatIllegalStateException().isThrownBy(() -> applyOnNewThread(machine, command));
+            return new byte[0];
         };
         start(6);
+        CompletableFuture<Applied> hidden = cluster.propose(leader, write);
+        cluster.advance(Duration.ofMillis(300));
+        Machine machine = machines.get(leader);
+
+        assertThat(hidden).isCompleted();
+        assertThatIllegalStateException().isThrownBy(() -> machine.rows.get("a"));
+        assertThatIllegalStateException().isThrownBy(() -> machine.query(SteppedNode.bytes(register(same -> {}))));
+        assertThatIllegalStateException().isThrownBy(machine::snapshot);
+        assertThatIllegalStateException().isThrownBy(machine::captureContents);
+        assertThat(propose(same -> {})).isCompletedExceptionally();
+        assertThat(failureOf(cluster.node(leader).terminated())).hasMessageContaining("on thread \"executor\"");
+    }
+
+    @Test
+    void aWriteBehindAWrapperBeforeTheFirstCommandStopsThatNode() {
+        wrapper = TablesOnNodesTest::wrap;
+        start(6);
+        long follower = leader % 3 + 1;
+        machines.get(follower).rows.put("default", 1L);
+
+        assertThat(propose(machine -> {})).isCompleted();
+
+        assertThat(failureOf(cluster.node(follower).terminated()))
+                .hasMessageContaining("outside a command after its node was built");
+        assertThat(cluster.node(leader).terminated()).isNotDone();
+    }
+
+    @Test
+    void aStateMachineThatItsWrapperCreatesLateMaySetItsStateFirst() {
+        cluster = new SteppedCluster(
+                SteppedNode.voters(1),
+                SteppedNode.config().build(),
+                new SupportedLevels(6, 1, 2),
+                parts -> SteppedNode.replacing(parts, command -> machines.get(1L).apply(command), parts.options()));
+        leader = cluster.awaitLeader();
+        machines.put(1L, new Machine());
+        machines.get(1L).note.set(new StringBuilder("late"));
 
         assertThat(propose(machine -> machine.rows.put("a", 1L))).isCompleted();
 
-        expectEverywhere("old [a=1]");
+        expectEverywhere("late [a=1]");
     }
 
     private static byte[] applyOnNewThread(Machine machine, Command command) {
         try {
-            return CompletableFuture.supplyAsync(() -> machine.apply(command), task -> new Thread(task).start())
+            return CompletableFuture.supplyAsync(() -> machine.apply(command), task -> new Thread(task, "executor").start())
                     .join();
         } catch (CompletionException e) {
             throw (RuntimeException) e.getCause();
-        }
-    }
-
-    /** Only its restore, which stays on the apply thread, shows the node to the state machine. */
-    private record Rebuilding(Machine machine, boolean catches) implements StateMachine {
-        @Override
-        public byte[] apply(Command command) {
-            try {
-                return applyOnNewThread(machine, rebuilt(command));
-            } catch (CommandFailedException e) {
-                if (catches) {
-                    return new byte[0];
-                }
-                throw e;
-            }
-        }
-
-        @Override
-        public Optional<SnapshotWriter> snapshot() {
-            return machine.snapshot();
-        }
-
-        @Override
-        public void restore(InputStream in) throws IOException {
-            machine.restore(in);
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"5, true, new [b=2]", "5, false, new [b=2]", "6, true, old [a=1]", "6, false, old [a=1]"})
-    void aCommandThatIsRebuiltForAnotherThreadFollowsTheLevelWithAndWithoutARestore(
-            int level, boolean catches, String contents) {
-        wrapper = machine -> new Rebuilding(machine, catches);
-        start(level);
-        assertThat(propose(machine -> machine.rows.put("a", 1L))).isCompleted();
-        long follower = leader % 3 + 1;
-        var taken = cluster.node(follower).snapshots().trigger();
-        cluster.settle();
-        assertThat(taken).isCompleted();
-        cluster.stop(follower);
-        cluster.start(follower);
-        cluster.advance(Duration.ofSeconds(1));
-
-        assertThat(propose(TablesOnNodesTest::writeAndFail).isCompletedExceptionally())
-                .isEqualTo(!catches);
-
-        expectEverywhere(contents);
-    }
-
-    /** Like an executor that sometimes runs a task in its caller: the first replica applies on the calling thread, and the others do not. */
-    private byte[] applyOnEitherThread(Machine machine, Command command) {
-        try {
-            return machine.equals(machines.get(1L)) ? machine.apply(command) : applyOnNewThread(machine, command);
-        } catch (CommandFailedException e) {
-            return new byte[0];
         }
     }
 
@@ -293,117 +277,48 @@ class TablesOnNodesTest {
         return new Command(command.index(), command.term(), command.buffer());
     }
 
-    @ParameterizedTest
-    @CsvSource({"5, true, new [b=2]", "5, false, new [b=2]", "6, false, new [b=2]"})
-    void aCaughtFailureHasTheSameEffectOnEveryThread(int level, boolean rebuilds, String contents) {
-        wrapper = machine -> command -> applyOnEitherThread(machine, rebuilds ? rebuilt(command) : command);
-        start(level);
-
-        assertThat(propose(TablesOnNodesTest::writeAndFail)).isCompleted();
-
-        expectEverywhere(contents);
+    private static byte[] applyCatching(Machine machine, Command command) {
+        try {
+            return machine.apply(command);
+        } catch (CommandFailedException e) {
+            return new byte[0];
+        }
     }
 
-    @Test
-    void aCaughtFailureOfACommandThatAnOverrideRebuildsKeepsItsWritesOnEveryThread() {
-        constructor = () -> new Machine() {
-            private boolean isInside;
+    @ParameterizedTest
+    @CsvSource({"5, true, new [b=2]", "5, false, new [b=2]", "6, true, new [b=2]", "6, false, old []"})
+    void anEnvelopesFailureIsUndoneOnlyIfItReachesTheNode(int level, boolean catches, String contents) {
+        wrapper = machine ->
+                command -> catches ? applyCatching(machine, rebuilt(command)) : machine.apply(rebuilt(command));
+        start(level);
 
-            @Override
-            public byte[] apply(Command command) {
-                if (isInside) {
-                    return super.apply(command);
-                }
-                isInside = true;
-                rows.put("a", 1L);
-                return applyOnEitherThread(this, rebuilt(command));
-            }
-        };
-        start(6);
+        assertThat(propose(TablesOnNodesTest::writeAndFail).isCompletedExceptionally())
+                .isEqualTo(!catches);
 
-        assertThat(propose(TablesOnNodesTest::writeAndFail)).isCompleted();
-
-        expectEverywhere("new [b=2]");
+        expectEverywhere(contents);
     }
 
     private static Command built(String text) {
         return new Command(0, 0, ByteBuffer.wrap(SteppedNode.bytes(text)));
     }
 
-    private static void applyCatching(Machine machine, String text) {
-        try {
-            machine.apply(built(text));
-        } catch (CommandFailedException e) {
-            assertThat(e).hasMessageContaining("refused");
-        }
-    }
-
-    private static void runOnNewThread(Runnable task) {
-        CompletableFuture.runAsync(task, each -> new Thread(each).start()).join();
-    }
-
     @Test
-    void aCaughtFailureKeepsWhatAnotherThreadWroteMeanwhileToAnotherStateMachine() {
-        wrapper = TablesOnNodesTest::wrap;
+    void aStateMachineThatACommandCreatesSharesThatCommandsFate() {
         start(6);
 
         assertThat(propose(outer -> {
                     Machine inner = new Machine();
-                    applyCatching(inner, register(machine -> {
-                        runOnNewThread(() -> outer.rows.put("meanwhile", 1L));
-                        writeAndFail(machine);
-                    }));
+                    applyCatching(inner, built(register(TablesOnNodesTest::writeAndFail)));
                     outer.note.set(new StringBuilder(inner.contents()));
                 }))
                 .isCompleted();
 
-        expectEverywhere("new [b=2] [meanwhile=1]");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"5, true, 'new [b=2, c=3]'", "5, false, 'new [b=2, c=3]'", "6, false, old [c=3]"})
-    void partsThatOverlapOnOneStateMachineAreUndoneApart(int level, boolean firstInCaller, String contents) {
-        String second = register(machine -> machine.rows.put("c", 3L));
-        String first = register(machine -> {
-            machine.rows.put("b", 1L);
-            runOnNewThread(() -> machine.apply(built(second)));
-            writeAndFail(machine);
-        });
-        wrapper = machine -> command -> {
-            if (firstInCaller) {
-                applyCatching(machine, first);
-            } else {
-                runOnNewThread(() -> applyCatching(machine, first));
-            }
-            return new byte[0];
-        };
-        start(level);
-
-        assertThat(propose(machine -> {})).isCompleted();
-
-        expectEverywhere(contents);
+        expectEverywhere("new [b=2] []");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {5, 6})
-    void partsMayRunAtOnceOnOneStateMachine(int level) {
-        List<String> parts = IntStream.range(0, 2_000)
-                .mapToObj(part -> register(machine -> machine.rows.put("row " + part, 1L)))
-                .toList();
-        wrapper = machine -> command -> {
-            parts.parallelStream().forEach(part -> machine.apply(built(part)));
-            return new byte[0];
-        };
-        start(level);
-
-        assertThat(propose(machine -> {})).isCompleted();
-
-        assertThat(machines.values()).allMatch(machine -> machine.rows.size() == 2_000);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"5, true, new [b=2]", "5, false, new [b=2]", "6, false, old []"})
-    void aCommandThatIsBuiltInARestoreFollowsTheLevelOfTheSnapshot(int level, boolean inCaller, String contents) {
+    void aCaughtFailureInARestoreKeepsItsWrites(int level) {
         String failing = register(TablesOnNodesTest::writeAndFail);
         wrapper = machine -> new StateMachine() {
             @Override
@@ -419,11 +334,7 @@ class TablesOnNodesTest {
             @Override
             public void restore(InputStream in) throws IOException {
                 assertThat(in.readAllBytes()).hasSize(1);
-                if (inCaller) {
-                    applyCatching(machine, failing);
-                } else {
-                    runOnNewThread(() -> applyCatching(machine, failing));
-                }
+                applyCatching(machine, built(failing));
             }
         };
         start(level);
@@ -436,27 +347,16 @@ class TablesOnNodesTest {
 
         restartAll();
 
-        expectEverywhere(contents);
+        expectEverywhere("new [b=2]");
     }
 
     @ParameterizedTest
-    @CsvSource({"5, new [b=2]", "6, old []"})
-    void aCommandThatIsRebuiltWithAnotherIndexFollowsTheLevel(int level, String contents) {
-        wrapper = machine -> command -> applyOnNewThread(machine, new Command(0, 0, command.buffer()));
-        start(level);
-
-        assertThat(propose(TablesOnNodesTest::writeAndFail)).isCompletedExceptionally();
-
-        expectEverywhere(contents);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"5, true, new [b=2]", "5, false, new [b=2]", "6, false, new [b=2]"})
-    void aCaughtFailureInABatchHasTheSameEffectOnEveryThread(int level, boolean rebuilds, String contents) {
+    @ValueSource(ints = {5, 6})
+    void aCaughtFailureInABatchKeepsItsWrites(int level) {
         wrapper = machine -> new BatchStateMachine() {
             @Override
             public byte[] apply(Command command) {
-                return applyOnEitherThread(machine, rebuilds ? rebuilt(command) : command);
+                return applyCatching(machine, rebuilt(command));
             }
 
             @Override
@@ -468,21 +368,38 @@ class TablesOnNodesTest {
 
         assertThat(propose(TablesOnNodesTest::writeAndFail)).isCompleted();
 
-        expectEverywhere(contents);
+        expectEverywhere("new [b=2]");
     }
 
     @Test
     void aWrappedStateMachineStaysWithItsNodeIfACommandCallsItAgainOrAnUnrelatedThreadDoes() {
         wrapper = TablesOnNodesTest::wrap;
         start(6);
-        Command write = new Command(1, 1, ByteBuffer.wrap(SteppedNode.bytes(register(m -> m.rows.put("part", 1L)))));
+        Command write = built(register(machine -> machine.rows.put("part", 1L)));
 
         assertThat(propose(machine -> {
-                    applyOnNewThread(machine, write);
+                    machine.apply(write);
                     writeAndFail(machine);
                 }))
                 .isCompletedExceptionally();
         assertThatIllegalStateException().isThrownBy(() -> applyOnNewThread(machines.get(leader), write));
+
+        expectEverywhere("old []");
+    }
+
+    @Test
+    void aCommandCannotChangeTheStateOfAnotherNode() {
+        start(6);
+        Command empty = built(register(machine -> {}));
+
+        assertThat(propose(machine -> machines.values().stream()
+                        .filter(other -> !other.equals(machine))
+                        .forEach(other -> {
+                            assertThatIllegalStateException().isThrownBy(() -> other.rows.put("audit", 1L));
+                            assertThatIllegalStateException().isThrownBy(() -> other.note.set(new StringBuilder()));
+                            assertThatIllegalStateException().isThrownBy(() -> other.apply(empty));
+                        })))
+                .isCompleted();
 
         expectEverywhere("old []");
     }
@@ -549,9 +466,11 @@ class TablesOnNodesTest {
         var typed = cluster.node(leader)
                 .query(ReadPolicy.LOCAL, SteppedNode.bytes(register(same -> same.rows.put("a", 1L))));
         var direct = cluster.node(leader).read(ReadPolicy.LOCAL, () -> machine.rows.remove("a"));
+        var state = cluster.node(leader).read(ReadPolicy.LOCAL, () -> machine.note.set(new StringBuilder()));
         cluster.settle();
 
         assertThat(failureOf(typed)).hasMessageContaining("only this replica would change");
+        assertThat(failureOf(state)).hasMessageStartingWith("the declared state is set outside a command");
         assertThat(failureOf(direct)).hasMessageContaining("only this replica would change");
         expectEverywhere("old []");
     }

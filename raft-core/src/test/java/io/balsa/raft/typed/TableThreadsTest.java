@@ -3,23 +3,22 @@ package io.balsa.raft.typed;
 import static io.balsa.raft.typed.TableMachines.restored;
 import static io.balsa.raft.typed.TableMachines.saved;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.balsa.raft.Applied;
+import io.balsa.raft.ApplyFailedException;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateContents;
-import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.typed.TableMachines.Bare;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,22 +29,25 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The table of a running node, as other threads than the apply thread use it. */
 class TableThreadsTest {
 
     private static final String OUTSIDE = "table rows is written outside a command";
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final class Machine extends Bare {
         final Map<Long, Long> cache = new TreeMap<>();
@@ -129,7 +131,7 @@ class TableThreadsTest {
         assertThatThrownBy(() -> rows.remove(1L)).hasMessageStartingWith(OUTSIDE);
         assertThatThrownBy(() -> restored(machine, snapshot)).hasMessageStartingWith(OUTSIDE);
         assertThatThrownBy(() -> machine.apply(new Command(9, 1, ByteBuffer.allocate(0))))
-                .hasMessageStartingWith(OUTSIDE);
+                .hasMessageStartingWith("apply is called outside a command");
 
         assertThat(rows.get(1L)).contains(1L);
         assertThat(rows).hasSize(200);
@@ -159,13 +161,10 @@ class TableThreadsTest {
     void otherThreadsNeitherSeeNorJoinARunningCommand() throws Exception {
         CompletableFuture<Applied> command = propose(() -> {
             rows.remove(1L);
-            while (!mayEnd.get()) {
-                Thread.onSpinWait();
-            }
+            spin();
             fail();
         });
         await().until(() -> rows.size() == 199);
-        assertThat(rows.get(2L)).as("a row that the command has not written").contains(1L);
         FutureTask<Boolean> read = startWaiting(() -> rows.contains(1L));
         FutureTask<Long> scan = startWaiting(() -> sum(rows.range().stream()));
         FutureTask<Boolean> write = startWaiting(() -> rows.remove(2L));
@@ -179,53 +178,99 @@ class TableThreadsTest {
     }
 
     @Test
-    void readWaitsForAnyRowOfACommandThatWritesMany() throws Exception {
+    void strayWriteAndReadWaitForACommandThatIsBlockedBriefly() throws Exception {
+        CompletableFuture<Void> unblocked = new CompletableFuture<>();
         CompletableFuture<Applied> command = propose(() -> {
-            LongStream.range(0, 200).forEach(rows::remove);
-            while (!mayEnd.get()) {
-                Thread.onSpinWait();
-            }
+            rows.remove(1L);
+            unblocked.join();
             fail();
         });
-        await().until(() -> rows.size() == 0);
-        FutureTask<Boolean> read = startWaiting(() -> rows.contains(199L));
+        await().until(() -> rows.size() == 199);
+        FutureTask<Boolean> read = startWaiting(() -> rows.contains(1L));
+        FutureTask<Long> write = startWaiting(() -> machine.counter.set(1L));
 
-        mayEnd.set(true);
+        unblocked.complete(null);
 
         assertThatThrownBy(command::join).hasRootCauseInstanceOf(CommandFailedException.class);
         assertThat(read.get()).isTrue();
+        assertThatThrownBy(write::get).hasMessageContainingAll("on thread \"other\"", "propose a command instead");
+        assertThat(machine.counter.get()).isZero();
+        assertThat(propose(() -> {})).succeedsWithin(PATIENCE);
     }
 
     @Test
-    void captureMayFlushACacheButAQueryMayNot() {
-        try (CapturedLog log = CapturedLog.ofWarnings()) {
-            propose(() -> machine.cache.put(1L, 5L)).join();
-            node.snapshots().trigger().join();
-            propose(() -> machine.cache.put(2L, 6L)).join();
-            node.read(ReadPolicy.LINEARIZABLE, () -> {
-                        assertThatThrownBy(machine::flush).hasMessageStartingWith(OUTSIDE);
-                        return assertDoesNotThrow(machine::captureContents);
-                    })
-                    .join();
+    void interruptDoesNotEndTheWaitAndIsKept() throws Exception {
+        var command = propose(() -> {
+            rows.remove(1L);
+            spin();
+        });
+        await().until(() -> rows.size() == 199);
+        FutureTask<List<Boolean>> read = startWaiting(() -> {
+            Thread.currentThread().interrupt();
+            return List.of(rows.contains(1L), Thread.interrupted());
+        });
 
-            assertThat(rows.get(1L)).contains(5L);
-            assertThat(rows.get(2L)).contains(6L);
-            assertThat(log.containing("Table rows is written in snapshot()")).hasSize(1);
-        }
+        mayEnd.set(true);
+
+        assertThat(command).succeedsWithin(PATIENCE);
+        assertThat(read.get()).containsExactly(false, true);
     }
 
     @Test
-    void threadForWhichTheCommandPollsMayWrite() {
-        propose(() -> {
-                    FutureTask<Boolean> helper = new FutureTask<>(() -> rows.remove(1L));
-                    new Thread(helper).start();
-                    while (!helper.isDone()) {
-                        LockSupport.parkNanos(1_000_000_000L / 4);
+    void readerWaitsForOnlyOneCommand() throws Exception {
+        AtomicBoolean firstMayEnd = new AtomicBoolean();
+        machine.next = () -> {
+            long key = machine.counter.set(machine.counter.get() + 1);
+            rows.remove(key);
+            while (!mayEnd.get() && (key == 2 || !firstMayEnd.get())) {
+                Thread.onSpinWait();
+            }
+        };
+        var unused = node.propose(new byte[0]);
+        var second = node.propose(new byte[0]);
+        await().until(() -> rows.size() == 199);
+        FutureTask<Long> scan = startWaiting(() -> sum(rows.range().stream()));
+
+        firstMayEnd.set(true);
+
+        assertThat(scan).succeedsWithin(PATIENCE).isEqualTo(199L);
+        assertThat(second).isNotDone();
+    }
+
+    @Test
+    void captureCannotFlushACache() {
+        propose(() -> machine.cache.put(1L, 5L)).join();
+
+        assertThatThrownBy(node.snapshots().trigger()::join).hasStackTraceContaining(OUTSIDE);
+        assertThatThrownBy(node.read(ReadPolicy.LINEARIZABLE, () -> {
+                    try {
+                        return machine.captureContents();
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
                     }
-                })
-                .join();
+                })::join)
+                .hasMessageContaining(OUTSIDE);
+        assertThat(rows.get(1L)).contains(1L);
+    }
 
-        assertThat(rows.size()).isEqualTo(199);
+    @Test
+    void withoutANodeTheStateBelongsToTheThreadThatCreatedIt() {
+        Machine alone = new Machine();
+        alone.rows.put(1L, 1L);
+
+        assertThat(onOtherThread(() -> alone.rows.get(1L))).succeedsWithin(PATIENCE).isEqualTo(Optional.of(1L));
+        assertThatThrownBy(onOtherThread(() -> alone.apply(new Command(1, 1, ByteBuffer.allocate(0))))::join)
+                .hasMessageContainingAll("apply is called on thread \"other\"", "the thread that created it");
+    }
+
+    private static <T> CompletableFuture<T> onOtherThread(Supplier<T> work) {
+        return CompletableFuture.supplyAsync(work, task -> new Thread(task, "other").start());
+    }
+
+    private void spin() {
+        while (!mayEnd.get()) {
+            Thread.onSpinWait();
+        }
     }
 
     @Test
@@ -245,7 +290,7 @@ class TableThreadsTest {
 
     private static <T> FutureTask<T> startWaiting(Callable<T> work) {
         FutureTask<T> task = new FutureTask<>(work);
-        Thread thread = new Thread(task);
+        Thread thread = new Thread(task, "other");
         thread.start();
         await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
         return task;
@@ -257,9 +302,7 @@ class TableThreadsTest {
         var command = propose(() -> {
             machine.counter.set(1L);
             isRunning.set(true);
-            while (!mayEnd.get()) {
-                Thread.onSpinWait();
-            }
+            spin();
         });
         await().untilTrue(isRunning);
 
@@ -271,133 +314,100 @@ class TableThreadsTest {
     }
 
     @Test
-    void workListOnAHelperThreadVisitsTheKeysThatItAdds() {
+    void workListThatAnotherThreadHasBegunVisitsTheKeysThatTheCommandAdds() {
         List<Long> visited = new ArrayList<>();
-        Runnable workList = () -> {
-            for (var row : rows.from(197L)) {
-                visited.add(row.getKey());
-                if (row.getKey() == 198) {
-                    rows.remove(199L);
-                    rows.put(500L, 1L);
-                }
-            }
-        };
 
-        propose(() -> CompletableFuture.runAsync(workList, task -> new Thread(task).start())
-                        .join())
+        propose(() -> onOtherThread(() -> rows.from(197L).iterator()).join().forEachRemaining(row -> {
+                    visited.add(row.getKey());
+                    if (row.getKey() == 198) {
+                        rows.remove(199L);
+                        rows.put(500L, 1L);
+                    }
+                }))
                 .join();
 
         assertThat(visited).containsExactly(197L, 198L, 500L);
     }
 
     @Test
-    void parallelStreamReadsAndWritesForItsCommand() {
-        Runnable doubling = () -> {
-            rows.put(0L, 5L);
-            LongStream.range(0, 200)
-                    .parallel()
-                    .mapToObj(key -> Map.entry(key, 2 * rows.get(key).orElseThrow()))
-                    .forEachOrdered(row -> rows.put(row.getKey(), row.getValue()));
-        };
+    void otherThreadsMayLookRowsUpBeforeTheCommandWrites() {
+        propose(() -> rows.put(0L, onOtherThread(() -> 1 + rows.get(1L).orElseThrow()).join())).join();
 
-        propose(doubling).join();
+        assertThat(rows.get(0L)).contains(2L);
+    }
+
+    @Test
+    void otherThreadsMayConsumeAScanThatTheCommandBeganAfterItsWrite() {
+        propose(() -> {
+                    rows.put(0L, 5L);
+                    Stream<Map.Entry<Long, Long>> scan = rows.range().stream().parallel();
+                    onOtherThread(() -> scan.map(row -> Map.entry(row.getKey(), 2 * row.getValue())).toList())
+                            .join()
+                            .forEach(row -> rows.put(row.getKey(), row.getValue()));
+                })
+                .join();
 
         assertThat(sum(rows.range().stream())).isEqualTo(10 + 2 * 199);
     }
 
-    @Test
-    void workersOfAFailedParallelStreamWriteIntoNoLaterCommand() {
-        AtomicLong commands = new AtomicLong();
-        machine.next = () -> {
-            boolean fails = commands.incrementAndGet() % 2 == 1;
-            LongStream.range(0, 4_000).parallel().forEach(key -> {
-                if (fails && key == 2_600) {
-                    fail();
-                }
-                rows.put(fails ? 10_000 + key : -1 - key, 0L);
-            });
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({
+        "write, table rows is written",
+        "set, the declared state is set",
+        "apply, apply is called",
+        "read, 'table rows, which the running command has written, is read'"
+    })
+    void commandThatWaitsForAnotherThreadsUseStopsTheNodeEvenIfItCatchesTheException(String use, String message) {
+        Supplier<Object> work = () -> switch (use) {
+            case "write" -> rows.put(2L, 2L);
+            case "set" -> machine.counter.set(1L);
+            case "apply" -> machine.apply(new Command(9, 1, ByteBuffer.allocate(0)));
+            default -> rows.get(2L);
         };
 
-        Stream.generate(() -> node.propose(new byte[0]))
-                .limit(20)
-                .toList()
-                .get(19)
-                .join();
+        CompletableFuture<Applied> command = propose(() -> {
+            rows.remove(1L);
+            onOtherThread(work).exceptionally(ignored -> "default").join();
+        });
 
-        assertThat(rows.size()).isEqualTo(200 + 4_000);
+        assertThatThrownBy(command::join).isInstanceOf(CompletionException.class);
+        assertThatThrownBy(node.terminated()::join)
+                .cause()
+                .hasMessageStartingWith(message + " on thread \"other\"")
+                .hasMessageContaining("without a parallel stream or an executor")
+                .satisfies(e -> assertThat(e.getSuppressed()).singleElement().isInstanceOf(ApplyFailedException.class));
     }
 
+    @Tag("long")
     @Test
-    void failedStreamsThatOnlyReadDoNotEachWaitForABusyPool() {
-        ForkJoinPool.commonPool().execute(() -> {
-            while (!mayEnd.get()) {
+    void commandThatPollsForAWriterStopsTheNode() {
+        var unused = propose(() -> {
+            for (var write = onOtherThread(() -> rows.remove(1L)); !write.isDone(); ) {
                 LockSupport.parkNanos(1_000_000);
             }
         });
-        machine.next = () -> LongStream.range(0, 200).parallel().forEach(key -> {
-            if (rows.contains(key)) {
-                fail();
+
+        assertThatThrownBy(node.terminated()::join).hasMessageContaining("is written on thread \"other\"");
+    }
+
+    @Tag("long")
+    @Test
+    void readerDoesNotStopACommandThatMostlyComputes() {
+        var command = propose(() -> {
+            rows.remove(1L);
+            for (int round = 0; round < 40; round++) { // blocked for four seconds in all
+                LockSupport.parkNanos(100_000_000);
+                for (long start = System.nanoTime(); System.nanoTime() - start < 150_000_000; ) {
+                    Thread.onSpinWait();
+                }
             }
         });
+        await().until(() -> rows.size() == 199);
 
-        var last = Stream.generate(() -> node.propose(new byte[0]))
-                .limit(500) // a wait of 200 ms for each would take 100 s
-                .toList()
-                .get(499);
+        assertThat(rows.contains(1L)).isFalse();
 
-        assertThat(last)
-                .failsWithin(Duration.ofSeconds(20))
-                .withThrowableOfType(ExecutionException.class)
-                .withRootCauseInstanceOf(CommandFailedException.class);
-    }
-
-    @Test
-    void holderOfTheCommandsLockMayReadButNotWrite() {
-        CompletableFuture<Applied> command;
-        synchronized (machine) {
-            command = propose(() -> {
-                rows.remove(1L);
-                synchronized (machine) {
-                    rows.remove(2L);
-                }
-            });
-            await().until(() -> rows.size() == 199);
-
-            assertThat(rows.get(3L)).contains(1L);
-            assertThatThrownBy(() -> rows.remove(3L)).hasMessageStartingWith(OUTSIDE);
-        }
-
-        command.join();
-        assertThat(rows.size()).isEqualTo(198);
-    }
-
-    @Test
-    void threadThatTheCommandJoinsWithATimeoutMayWrite() {
-        propose(() -> {
-                    rows.remove(0L);
-                    Thread helper = new Thread(() -> rows.remove(1L));
-                    helper.start();
-                    assertThatCode(() -> helper.join(60_000)).doesNotThrowAnyException();
-                })
-                .join();
-
-        assertThat(rows.size()).isEqualTo(198);
-    }
-
-    @Test
-    void writesOfAThreadForWhichTheCommandWaitsAreUndoneToo() {
-        CompletableFuture<Applied> command = propose(() -> {
-            rows.remove(0L);
-            CompletableFuture.runAsync(
-                            () -> machine.counter.set(rows.put(0L, 7L) && rows.remove(1L) ? 1L : 2L),
-                            task -> new Thread(task).start())
-                    .join();
-            throw new CommandFailedException(1, "set to " + machine.counter.get(), null);
-        });
-
-        assertThatThrownBy(command::join).hasRootCauseMessage("set to 1");
-        assertThat(sum(rows.range().stream())).isEqualTo(200);
-        assertThat(machine.counter.get()).isZero();
+        assertThat(command).succeedsWithin(PATIENCE);
     }
 
     @Test

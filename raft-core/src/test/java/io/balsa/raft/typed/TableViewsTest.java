@@ -219,7 +219,7 @@ class TableViewsTest {
         CompletableFuture<?> command = propose(() -> {
             fill(2);
             written.complete(null);
-            mayEnd.join(); // any other thread would now count as this command's helper
+            mayEnd.join();
             throw new CommandFailedException(1, "refused", null);
         });
         written.join();
@@ -293,13 +293,10 @@ class TableViewsTest {
     }
 
     @Test
-    void commandAndItsHelpersUseTheCurrentStateBesideAQuery() throws Exception {
+    void commandUsesTheCurrentStateBesideAQuery() throws Exception {
         FutureTask<String> query = holdQuery();
 
-        propose(() -> CompletableFuture.runAsync(() -> left.put(
-                                1L, machine.counter.get() + right.get(1L).orElseThrow()))
-                        .join())
-                .join();
+        propose(() -> left.put(1L, machine.counter.get() + right.get(1L).orElseThrow())).join();
 
         assertThat(node.read(ReadPolicy.LINEARIZABLE, () -> left.get(1L)).join())
                 .contains(-1L);

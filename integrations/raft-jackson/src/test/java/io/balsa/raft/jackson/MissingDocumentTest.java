@@ -2,6 +2,7 @@ package io.balsa.raft.jackson;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.Levels;
@@ -22,6 +23,7 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.IntNode;
@@ -44,6 +46,8 @@ final class MissingDocumentTest {
         final StateTable<Long, Document> rows =
                 declareTable("rows", Codec.int64(), JacksonCodec.canonical(Document.class));
 
+        volatile boolean decodesOnHelper;
+
         Store() {
             super(PROTOCOL);
         }
@@ -56,10 +60,12 @@ final class MissingDocumentTest {
         @Override
         protected Document execute(Document command) {
             see("command", command);
+            see("helper", onNewThread(this::row));
+            if (decodesOnHelper) {
+                see("helper's codec", onNewThread(Store::decodeNone));
+            }
             rows.put(1L, command.body().filter(JsonNode::isNumber).isPresent() ? command : NONE);
             see("row", row());
-            see("helper", onNewThread(this::row));
-            see("helper's codec", onNewThread(Store::decodeNone));
             return NONE;
         }
 
@@ -122,10 +128,13 @@ final class MissingDocumentTest {
                 .as("below level 3, a command's result has the same bytes for both")
                 .contains(NullNode.getInstance());
         assertThat(get(client.read(""))).isEqualTo(NONE);
-        assertThat(onNewThread(Store::decodeNone).body()).as("beside the node").isPresent();
+        store.seen.remove("helper empty"); // there was no row yet
+        get(client.propose(NONE));
+        get(client.read(""));
+        assertThat(onNewThread(Store::decodeNone).body()).as("beside the node").isEmpty();
         assertThat(onNewThread(Store::decodeAfterAnExport).body())
                 .as("on a thread that has worked for another state")
-                .isPresent();
+                .isEmpty();
         assertThat(node.levels().orElseThrow().library())
                 .isEqualTo(1);
         assertThat(store.seen)
@@ -134,7 +143,6 @@ final class MissingDocumentTest {
                         "command present",
                         "row present",
                         "helper present",
-                        "helper's codec present",
                         "query present");
 
         nodes.start(nodes.builderAtLevelOne(3, 3).stateMachine(new Store()));
@@ -142,7 +150,8 @@ final class MissingDocumentTest {
                 .until(() -> get(nodes.leader().features().activate(new Levels(6, 1)))
                                 .library()
                         >= 6);
-        await().until(() -> onNewThread(Store::decodeNone).equals(NONE));
+        get(client.read(""));
+        store.decodesOnHelper = true;
         store.seen.clear();
 
         assertThat(get(client.propose(NONE))).isEqualTo(NONE);
@@ -158,21 +167,41 @@ final class MissingDocumentTest {
     }
 
     @Test
-    void isEmptyInTheRowsOfALevel6NodeBesideAnOlderNodeAndEverywhereOnceThatHasStopped() throws Exception {
+    void isEmptyOnEveryThreadOfALevel6NodeBesideAnOlderNode() throws Exception {
         Store store = new Store();
+        store.decodesOnHelper = true;
         var client = PROTOCOL.client(nodes.start(nodes.builder(1, 1).stateMachine(store)));
         get(nodes.leader().barrier());
+        get(client.propose(NONE));
 
         try (Nodes older = new Nodes("older")) {
-            older.start(older.builderAtLevelOne(1, 3).stateMachine(new Store()));
-            older.start(older.builderAtLevelOne(2, 3).stateMachine(new Store()));
-            get(PROTOCOL.client(older.leader()).propose(NONE));
+            get(PROTOCOL.client(startOlder(older, new Store(), new Store())).propose(NONE));
             get(client.propose(NONE));
 
-            assertThat(store.seen).contains("command empty", "helper empty").doesNotContain("helper present");
+            assertThat(store.seen).contains("helper empty", "helper's codec empty").noneMatch(seen -> seen.endsWith("present"));
         }
+    }
 
-        assertThat(onNewThread(Store::decodeNone)).isEqualTo(NONE);
+    @Tag("long")
+    @Test
+    void stopsANodeBelowLevel6WhoseCommandDecodesItOnAnotherThread() throws Exception {
+        Store[] stores = {new Store(), new Store()};
+        for (Store store : stores) {
+            store.decodesOnHelper = true;
+        }
+        RaftNode leader = startOlder(nodes, stores);
+
+        var unused = PROTOCOL.client(leader).propose(NONE);
+
+        assertThatThrownBy(() -> get(leader.terminated()))
+                .hasMessageContaining("below library level 6, an absent Optional is decoded on thread");
+    }
+
+    /** Starts two of three members, and returns the leader. */
+    private static RaftNode startOlder(Nodes group, Store... stores) throws Exception {
+        group.start(group.builderAtLevelOne(1, 3).stateMachine(stores[0]));
+        group.start(group.builderAtLevelOne(2, 3).stateMachine(stores[1]));
+        return group.leader();
     }
 
     @Test

@@ -10,10 +10,13 @@ import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ChangeScope;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -157,6 +160,34 @@ final class RocksFailedCommandsTest {
                 .isInstanceOf(CommandFailedException.class);
 
         assertThat(stored()).containsOnlyKeys((byte) 7);
+    }
+
+    @Test
+    void aBatchOnAnotherThreadStopsTheCommandEvenIfItCatchesTheException() {
+        machine = new RocksStateMachine(directory, (batch, command) -> {
+            assertThat(onOtherThread(() -> batch.get(new byte[1]))).failsWithin(Duration.ofSeconds(30));
+            return new byte[0];
+        });
+        machine.open((key, value) -> {});
+
+        assertThatThrownBy(() -> machine.apply(COMMAND))
+                .hasMessageContainingAll("on thread \"other\"", "without a parallel stream or an executor");
+    }
+
+    @Test
+    void nothingIsCommittedAfterAnApplyOnAnotherThread() {
+        open();
+
+        assertThatThrownBy(onOtherThread(() -> machine.apply(COMMAND))::get)
+                .hasMessageContaining("apply is called on thread \"other\"");
+
+        assertThatThrownBy(() -> machine.commit(POSITION)).hasMessageContaining("without an executor");
+    }
+
+    private static <T> FutureTask<T> onOtherThread(Callable<T> work) {
+        FutureTask<T> task = new FutureTask<>(work);
+        new Thread(task, "other").start();
+        return task;
     }
 
     @Test

@@ -38,6 +38,15 @@ final class SqliteQueryTest {
     }
 
     @Test
+    void anotherThreadCannotApplyAndNothingIsCommittedAfterItHasTried() {
+        var applied = CompletableFuture.runAsync(
+                () -> run(machine, "INSERT INTO t VALUES (3)"), task -> new Thread(task, "other").start());
+
+        assertThatThrownBy(applied::join).hasMessageContaining("apply is called on thread \"other\"");
+        assertThatThrownBy(() -> machine.commit(Script.POSITION)).hasMessageContaining("without an executor");
+    }
+
+    @Test
     void aCursorThatAQueryLeavesOpenDoesNotPinTheNextQuery() {
         machine.query(db -> db.createStatement().executeQuery("SELECT * FROM t").next());
 

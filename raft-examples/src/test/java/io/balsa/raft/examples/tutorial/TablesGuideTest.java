@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.Command;
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
@@ -22,10 +23,12 @@ import io.balsa.raft.storage.file.SharedFileStorage;
 import io.balsa.raft.testkit.Simulation;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.transport.http.HttpTransport;
+import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.TypedClient;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,12 +60,22 @@ class TablesGuideTest {
     void guideShowsOnlyCompiledCode() {
         String compiled = Page.words(Page.source("test", "tutorial/Orders.java")
                 + Page.source("test", "tutorial/Revenue.java")
+                + Page.source("test", "tutorial/Savings.java")
                 + Page.source("test", "tutorial/FileSizes.java")
                 + Page.source("test", "tutorial/FileSizesTest.java")
                 + Page.source("test", "tutorial/MigratingStock.java")
                 + Page.source("test", "tutorial/GradualStock.java"));
 
         assertThat(Page.read("guides/tables.md").code()).isNotEmpty().allMatch(compiled::contains);
+    }
+
+    @Test
+    void commandComputesInParallelOnTheTableThatItHasWritten() {
+        Savings savings = new Savings(5_000);
+
+        savings.apply(new Command(1, 1, ByteBuffer.wrap(Codec.int64().encode(2L))));
+
+        assertThat(Stream.of("0", "4999").map(savings::read)).containsExactly(1_002_001L, 1_002_001L);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.runtime.state.ChangeScope;
 import io.balsa.raft.testkit.SimulationFailure.Kind;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -46,7 +47,8 @@ final class MachineFactory<M extends StateMachine> {
     private <S extends StateMachine> S construct(Supplier<S> supplier) {
         S machine;
         try {
-            machine = NoLevel.call(() -> tables.construct(supplier));
+            // A check may run inside a server's change, which a constructor that sets its state must not join.
+            machine = NoLevel.call(() -> ChangeScope.withoutNode(() -> tables.construct(supplier)));
         } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
             throw UserFault.of(Kind.SUPPLIER, "the supplier of state machines threw " + e)
                     .withCause(e);
