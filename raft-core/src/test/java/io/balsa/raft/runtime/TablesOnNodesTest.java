@@ -244,7 +244,7 @@ class TablesOnNodesTest {
         assertThat(propose(machine -> {})).isCompleted();
 
         assertThat(failureOf(cluster.node(follower).terminated()))
-                .hasMessageContaining("outside a command after its node was built");
+                .hasMessageContaining("outside a command after its node had started");
         assertThat(cluster.node(leader).terminated()).isNotDone();
     }
 
@@ -254,7 +254,8 @@ class TablesOnNodesTest {
                 SteppedNode.voters(1),
                 SteppedNode.config().build(),
                 new SupportedLevels(6, 1, 2),
-                parts -> SteppedNode.replacing(parts, command -> machines.get(1L).apply(command), parts.options()));
+                parts ->
+                        SteppedNode.replacing(parts, command -> machines.get(1L).apply(command), parts.options()));
         leader = cluster.awaitLeader();
         machines.put(1L, new Machine());
         machines.get(1L).note.set(new StringBuilder("late"));
@@ -266,7 +267,8 @@ class TablesOnNodesTest {
 
     private static byte[] applyOnNewThread(Machine machine, Command command) {
         try {
-            return CompletableFuture.supplyAsync(() -> machine.apply(command), task -> new Thread(task, "executor").start())
+            return CompletableFuture.supplyAsync(
+                            () -> machine.apply(command), task -> new Thread(task, "executor").start())
                     .join();
         } catch (CompletionException e) {
             throw (RuntimeException) e.getCause();

@@ -258,7 +258,9 @@ class TableThreadsTest {
         Machine alone = new Machine();
         alone.rows.put(1L, 1L);
 
-        assertThat(onOtherThread(() -> alone.rows.get(1L))).succeedsWithin(PATIENCE).isEqualTo(Optional.of(1L));
+        assertThat(onOtherThread(() -> alone.rows.get(1L)))
+                .succeedsWithin(PATIENCE)
+                .isEqualTo(Optional.of(1L));
         assertThatThrownBy(onOtherThread(() -> alone.apply(new Command(1, 1, ByteBuffer.allocate(0))))::join)
                 .hasMessageContainingAll("apply is called on thread \"other\"", "the thread that created it");
     }
@@ -331,7 +333,9 @@ class TableThreadsTest {
 
     @Test
     void otherThreadsMayLookRowsUpBeforeTheCommandWrites() {
-        propose(() -> rows.put(0L, onOtherThread(() -> 1 + rows.get(1L).orElseThrow()).join())).join();
+        propose(() -> rows.put(
+                        0L, onOtherThread(() -> 1 + rows.get(1L).orElseThrow()).join()))
+                .join();
 
         assertThat(rows.get(0L)).contains(2L);
     }
@@ -341,7 +345,8 @@ class TableThreadsTest {
         propose(() -> {
                     rows.put(0L, 5L);
                     Stream<Map.Entry<Long, Long>> scan = rows.range().stream().parallel();
-                    onOtherThread(() -> scan.map(row -> Map.entry(row.getKey(), 2 * row.getValue())).toList())
+                    onOtherThread(() -> scan.map(row -> Map.entry(row.getKey(), 2 * row.getValue()))
+                                    .toList())
                             .join()
                             .forEach(row -> rows.put(row.getKey(), row.getValue()));
                 })

@@ -296,7 +296,8 @@ class TableViewsTest {
     void commandUsesTheCurrentStateBesideAQuery() throws Exception {
         FutureTask<String> query = holdQuery();
 
-        propose(() -> left.put(1L, machine.counter.get() + right.get(1L).orElseThrow())).join();
+        propose(() -> left.put(1L, machine.counter.get() + right.get(1L).orElseThrow()))
+                .join();
 
         assertThat(node.read(ReadPolicy.LINEARIZABLE, () -> left.get(1L)).join())
                 .contains(-1L);

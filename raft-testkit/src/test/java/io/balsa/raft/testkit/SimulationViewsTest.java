@@ -22,6 +22,8 @@ import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("SimulationViewsTest: A simulation with views")
 class SimulationViewsTest {
@@ -86,6 +88,63 @@ class SimulationViewsTest {
         public Optional<QueryHandler> captureView() {
             return Optional.of(views.apply(this));
         }
+    }
+
+    /** Notes that a query has passed it. Only one that does not forward the view makes one of its own. */
+    private record Wrapper(StateMachine inner, boolean forwards, Runnable onQuery)
+            implements StateMachine, QueryHandler {
+
+        @Override
+        public byte[] apply(Command command) {
+            return inner.apply(command);
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            return pass((QueryHandler) inner, query);
+        }
+
+        private byte[] pass(QueryHandler next, byte[] query) {
+            onQuery.run();
+            return forwards ? LONG.encode(-1L) : next.query(query);
+        }
+
+        @Override
+        public Optional<QueryHandler> captureView() {
+            Optional<QueryHandler> captured = ((QueryHandler) inner).captureView();
+            return forwards ? captured : captured.map(view -> query -> pass(view, query));
+        }
+    }
+
+    /** Wrappers from the outside in: F refuses every query but forwards the view, and M passes both on. */
+    private static StateMachine wrapped(String kinds, Rows rows, AtomicLong refused) {
+        if (kinds.isEmpty()) {
+            return rows;
+        }
+        boolean forwards = kinds.charAt(0) == 'F';
+        return new Wrapper(
+                wrapped(kinds.substring(1), rows, refused), forwards, forwards ? refused::incrementAndGet : () -> {});
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"F", "MF", "FM"})
+    void skipsNoWrapperThatForwardsTheView(String kinds) {
+        AtomicLong refused = new AtomicLong();
+        AtomicLong answered = new AtomicLong();
+
+        withClient(() -> wrapped(kinds, new Rows(machine -> answered.incrementAndGet()), refused))
+                .run()
+                .assertPassed();
+
+        assertThat(refused).hasPositiveValue();
+        assertThat(answered).hasValue(0);
+    }
+
+    @Test
+    void usesTheViewsOfWrappersThatMakeTheirOwn() {
+        assertThat(failureOf(
+                        withClient(() -> wrapped("MM", new Rows(machine -> machine.last.get()), new AtomicLong()))))
+                .contains("a concurrent query cannot read the declared state");
     }
 
     private static <M extends StateMachine> Simulation<M> simulation(Supplier<M> machines) {

@@ -138,12 +138,7 @@ final class MissingDocumentTest {
         assertThat(node.levels().orElseThrow().library())
                 .isEqualTo(1);
         assertThat(store.seen)
-                .containsOnly(
-                        "check present",
-                        "command present",
-                        "row present",
-                        "helper present",
-                        "query present");
+                .containsOnly("check present", "command present", "row present", "helper present", "query present");
 
         nodes.start(nodes.builderAtLevelOne(3, 3).stateMachine(new Store()));
         await().ignoreExceptions()
@@ -178,7 +173,9 @@ final class MissingDocumentTest {
             get(PROTOCOL.client(startOlder(older, new Store(), new Store())).propose(NONE));
             get(client.propose(NONE));
 
-            assertThat(store.seen).contains("helper empty", "helper's codec empty").noneMatch(seen -> seen.endsWith("present"));
+            assertThat(store.seen)
+                    .contains("helper empty", "helper's codec empty")
+                    .noneMatch(seen -> seen.endsWith("present"));
         }
     }
 

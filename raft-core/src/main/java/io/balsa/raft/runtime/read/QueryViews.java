@@ -11,6 +11,7 @@ import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.runtime.state.ViewCheck;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,6 +39,7 @@ final class QueryViews {
     private final Reads.Owner apply;
     private final Reads reads;
     private final Completer completer;
+    private final ViewCheck check = new ViewCheck(this::warnOfSkippedWrapper);
     private volatile @Nullable QueryRunners runners; // null until the first view, which most replicas never have
     private volatile @Nullable View latest;
     private volatile long epoch; // rises whenever the views are withdrawn
@@ -110,7 +112,7 @@ final class QueryViews {
     private @Nullable View capture(long index) {
         QueryHandler handler;
         try {
-            handler = ((QueryHandler) parts.stateMachine()).captureView().orElse(null);
+            handler = check.capture((QueryHandler) parts.stateMachine()).orElse(null);
         } catch (Throwable e) { // a view only saves time, so the node can do without
             reads.onReadFailed(e);
             if (!hasWarned) {
@@ -120,6 +122,13 @@ final class QueryViews {
             return null;
         }
         return handler == null ? null : new View(index, epoch, handler, scopeOf(replicated));
+    }
+
+    private void warnOfSkippedWrapper() {
+        parts.log()
+                .warn("runs queries on the apply thread, because a view would skip the query() of a wrapper or a proxy;"
+                        + " let each wrapper's captureView() return a handler that does what its query() does, or"
+                        + " map(view -> view::query) if that is nothing (docs/guides/tables.md#wrappers-and-proxies)");
     }
 
     private static ApplyScope.Saved scopeOf(ReplicatedState replicated) {
@@ -161,7 +170,7 @@ final class QueryViews {
     }
 
     private boolean isValid(View view) {
-        return view.epoch == epoch && !stopped && !quarantine.isImposed();
+        return view.epoch == epoch && !stopped && !check.isRefused() && !quarantine.isImposed();
     }
 
     /**
