@@ -8,10 +8,14 @@ import io.balsa.raft.cli.host.GroupCommands;
 import io.balsa.raft.cli.host.HostCommands;
 import io.balsa.raft.cli.verify.VerifyCommand;
 import io.balsa.raft.cli.witness.WitnessCommand;
+import io.balsa.raft.transport.http.credential.CredentialFile;
 import io.balsa.raft.version.Release;
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 
 /** The main class of {@code balsa.jar}. */
@@ -52,15 +56,28 @@ public final class BalsaMain extends MainCommand implements Survey.Discovering {
             @Override
             public ParseResult parseArgs(String... args) {
                 for (String argument : args) {
-                    if (argument.startsWith("@")
-                            && new File(argument.substring(1)).length() > MAX_ARGUMENT_FILE_BYTES) {
-                        throw new ParameterException(
-                                this, argument + ": a file of arguments cannot be larger than 4 MiB; check the path");
+                    if (argument.startsWith("@")) {
+                        checkArgumentFile(this, new File(argument.substring(1)));
                     }
                 }
                 return super.parseArgs(args);
             }
         });
+    }
+
+    /** picocli would read a file of any size, and replace what it cannot decode. A pipe can be read only once, so it is left to picocli. */
+    private static void checkArgumentFile(CommandLine line, File file) {
+        if (file.length() > MAX_ARGUMENT_FILE_BYTES) {
+            throw new ParameterException(
+                    line, "@" + file + ": a file of arguments cannot be larger than 4 MiB; check the path");
+        }
+        try {
+            if (file.isFile() && file.canRead()) {
+                CredentialFile.text(file.toPath(), Files.readAllBytes(file.toPath()));
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            throw new ParameterException(line, String.valueOf(e.getMessage()), e);
+        }
     }
 
     static final class Version implements CommandLine.IVersionProvider {

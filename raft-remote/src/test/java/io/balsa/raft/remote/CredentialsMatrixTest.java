@@ -15,7 +15,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every operation over TLS, with no, wrong, insufficient and sufficient credentials. */
 @Timeout(30)
@@ -187,11 +185,10 @@ class CredentialsMatrixTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void aClientReadsACaFileFromWindows(String charset, @TempDir Path saved) throws Exception {
+    @Test
+    void aClientReadsACaFileFromWindows(@TempDir Path saved) throws Exception {
         String text = "\uFEFF" + Files.readString(authorities).replace("\n", "\r\n");
-        Path file = Files.writeString(saved.resolve("ca.pem"), text, Charset.forName(charset));
+        Path file = Files.writeString(saved.resolve("ca.pem"), text);
 
         try (RaftClient client =
                 client(ClientTls.trusting(file)).token("write" + SUFFIX).build()) {

@@ -3,7 +3,7 @@ package io.balsa.raft.coordination;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.nio.charset.CharacterCodingException;
 import java.util.Objects;
 
 /** The kinds of string in the format. Each is stored as a four-byte length and well-formed UTF-8. */
@@ -12,8 +12,6 @@ enum Text {
     PREFIX("a prefix", 0, Limits.MAX_NAME_BYTES),
     LOCK_NAME("a lock name", 1, Limits.MAX_NAME_BYTES),
     VALUE("a value", 0, Limits.MAX_VALUE_BYTES);
-
-    private static final char REPLACEMENT = '\uFFFD';
 
     private final String description;
     private final int minBytes;
@@ -68,10 +66,10 @@ enum Text {
     }
 
     String decode(byte[] bytes) {
-        String text = new String(bytes, UTF_8);
-        if (text.indexOf(REPLACEMENT) >= 0 && !Arrays.equals(text.getBytes(UTF_8), bytes)) {
-            throw new IllegalArgumentException(description + " is not well-formed UTF-8");
+        try {
+            return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException(description + " is not well-formed UTF-8", e);
         }
-        return text;
     }
 }

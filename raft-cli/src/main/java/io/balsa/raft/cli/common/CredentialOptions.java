@@ -85,7 +85,7 @@ final class CredentialOptions {
 
     /** A token may begin with {@code #}, so a file's only line is never a comment. Errors never quote the file. */
     static String tokenIn(Path file) throws IOException {
-        List<String> lines = CredentialFile.text(CredentialFile.readAllBytes(file))
+        List<String> lines = CredentialFile.text(file, CredentialFile.readAllBytes(file))
                 .lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())
@@ -93,9 +93,6 @@ final class CredentialOptions {
         List<String> tokens = lines.stream()
                 .filter(line -> lines.size() == 1 || !line.startsWith("#"))
                 .toList();
-        if (tokens.stream().anyMatch(CredentialFile::isMisdecoded)) {
-            throw new IllegalArgumentException(file + " is not UTF-8 text; save it in that encoding");
-        }
         if (tokens.size() != 1) {
             throw new IllegalArgumentException(
                     file + " must hold one token, but has " + tokens.size() + " lines that are not blank or comments");

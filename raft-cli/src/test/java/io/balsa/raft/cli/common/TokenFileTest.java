@@ -19,10 +19,17 @@ final class TokenFileTest {
     @TempDir
     private Path directory;
 
+    @Test
+    void loadsAsEditorsSaveIt() throws IOException {
+        assertThat(read("\uFEFF# clé\r\n\r\n secret \r\n", UTF_8)).isEqualTo("secret");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16", "x-UTF-16LE-BOM", "ISO-8859-1"})
-    void loadsAsEditorsSaveIt(String encoding) throws IOException {
-        assertThat(read("# clé\r\n\r\n secret \r\n", Charset.forName(encoding))).isEqualTo("secret");
+    @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM", "ISO-8859-1"})
+    void anotherEncodingIsRefused(Charset encoding) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read("# clé\nsecret\n", encoding))
+                .withMessage(directory.resolve("token") + ": the file is not UTF-8 text; save it as UTF-8");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.balsa.raft.text.Durations;
 import io.balsa.raft.transport.http.Tls;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,7 +92,10 @@ record ServiceConfig(
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .build();
         try {
-            byte[] json = Files.readAllBytes(file); // once, because the file may be a pipe
+            String json = Files.readString(file).replaceFirst("^\uFEFF", ""); // once, because the file may be a pipe
+            if (json.contains("\0")) { // UTF-16 without a byte order mark
+                throw new CharacterCodingException();
+            }
             ServiceConfig config = mapper.readValue(json, ServiceConfig.class);
             if (config == null) {
                 throw new IllegalArgumentException(file + ": expected an object with the settings, but found null");
@@ -99,6 +103,8 @@ record ServiceConfig(
             config.requireAll(file);
             refuseControlCharacters(mapper, json);
             return config;
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException(file + ": the file is not UTF-8 text; save it as UTF-8", e);
         } catch (IOException e) {
             throw new IllegalArgumentException(file + ": cannot read it: " + e, e);
         } catch (JacksonException e) {
@@ -111,7 +117,7 @@ record ServiceConfig(
     }
 
     /** In JSON, the Windows path {@code "data\new"} is valid, and holds a line break. Only a time format has a use for such a character. */
-    private static void refuseControlCharacters(JsonMapper mapper, byte[] json) {
+    private static void refuseControlCharacters(JsonMapper mapper, String json) {
         try (JsonParser parser = mapper.createParser(json)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token == JsonToken.VALUE_STRING

@@ -1,11 +1,9 @@
 package io.balsa.raft.examples.queue;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,6 +27,7 @@ final class Settings {
     private static final Pattern STRAY = Pattern.compile(ESCAPE.pattern() + "|\\\\(u|(?!$))");
     private static final Pattern SETTING = Pattern.compile("\\s*[\\w.]+\\s*=.*");
     private static final Pattern QUOTED = Pattern.compile("([\"']).*\\1");
+    private static final String NOT_UTF_8 = "the file is not UTF-8 text; save it as UTF-8";
     private static final String DOUBTFUL = "\uFFFF"; // not a character, so no text has it
 
     private final Properties values = new Properties();
@@ -36,7 +35,7 @@ final class Settings {
 
     Settings(Path file, long id) throws IOException {
         this.file = file;
-        String text = decode(Files.readAllBytes(file)).replace("{id}", Long.toString(id));
+        String text = read().replace("{id}", Long.toString(id));
         values.load(new StringReader(markBackslashes(text.lines().toList())));
     }
 
@@ -59,7 +58,6 @@ final class Settings {
     private String value(String name) {
         String value = values.getProperty(name, "").replace(DOUBTFUL, "").strip();
         checkThat(!value.isEmpty(), "the properties file lacks " + name);
-        checkThat(!value.contains("\uFFFD"), name + " is not in UTF-8; save the file as UTF-8");
         if (value.matches(".*\\s#.*")) {
             LOG.warn("{}: {} is \"{}\"; a comment needs a line of its own", file, name, value);
         }
@@ -86,12 +84,16 @@ final class Settings {
         return members;
     }
 
-    /** Windows writes a byte order mark, or UTF-16. A malformed byte becomes U+FFFD, so a comment may be in any encoding. */
-    private String decode(byte[] bytes) {
-        checkThat(bytes.length >= 2, "the file is empty");
-        checkThat(bytes[0] != 0 && bytes[1] != 0, "the file is not in UTF-8; save it as UTF-8");
-        boolean isUtf16 = bytes[0] == (byte) 0xFF || bytes[0] == (byte) 0xFE;
-        return new String(bytes, isUtf16 ? UTF_16 : UTF_8).replace("\uFEFF", "");
+    private String read() throws IOException {
+        String text;
+        try {
+            text = Files.readString(file).replace("\uFEFF", "");
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException(file + ": " + NOT_UTF_8, e);
+        }
+        checkThat(!text.contains("\0"), NOT_UTF_8); // UTF-16 without a byte order mark
+        checkThat(!text.isBlank(), "the file is empty");
+        return text;
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.production;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -95,11 +94,10 @@ class ServiceConfigTest {
         assertThat(readWith("data/1", "data\\\\raft").data()).isEqualTo(Path.of("data\\raft"));
     }
 
-    @ParameterizedTest(name = "{0}")
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    @Test
     @DisplayName("accepts a byte order mark")
-    void acceptsAByteOrderMark(Charset charset) throws IOException {
-        Path file = Files.writeString(directory.resolve("marked"), "\uFEFF" + Files.readString(SHIPPED), charset);
+    void acceptsAByteOrderMark() throws IOException {
+        Path file = Files.writeString(directory.resolve("marked"), "\uFEFF" + Files.readString(SHIPPED));
 
         assertThat(ServiceConfig.read(file)).isEqualTo(ServiceConfig.read(SHIPPED));
     }
@@ -120,13 +118,15 @@ class ServiceConfigTest {
         assertThat(config).isEqualTo(ServiceConfig.read(SHIPPED));
     }
 
-    @Test
-    @DisplayName("names the line and the encoding if a comment is in Latin-1")
-    void namesTheEncoding() throws IOException {
-        String text = "// f\u00fcr Z\u00fcrich\n" + Files.readString(SHIPPED);
-        Path file = Files.writeString(directory.resolve("latin"), text, ISO_8859_1);
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"ISO-8859-1, Z\u00fcrich", "UTF-16, Bern", "UTF-16LE, Bern", "UTF-16BE, Bern"})
+    @DisplayName("is refused in another encoding than UTF-8")
+    void namesTheEncoding(Charset charset, String comment) throws IOException {
+        String text = "// " + comment + "\n" + Files.readString(SHIPPED);
+        Path file = Files.writeString(directory.resolve("other"), text, charset);
 
-        assertThatThrownBy(() -> ServiceConfig.read(file)).hasMessageContaining("line 1: Invalid UTF-8");
+        assertThatThrownBy(() -> ServiceConfig.read(file))
+                .hasMessage(file + ": the file is not UTF-8 text; save it as UTF-8");
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.balsa.raft.examples.queue;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +16,7 @@ import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The queue's properties file, as people save it. */
@@ -34,31 +33,26 @@ class SettingsTest {
         assertThat(settings.members()).containsOnlyKeys(1L, 2L, 3L).containsEntry(3L, "https://127.0.0.1:7003");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void byteOrderMarkHidesNoSetting(Charset charset) throws IOException {
-        Settings settings = read("\uFEFFmember.1=a:1\r\ndata=donn\u00e9es\r\n", charset);
+    @Test
+    void byteOrderMarkHidesNoSetting() throws IOException {
+        Settings settings = read("\uFEFFmember.1=a:1\r\ndata=donn\u00e9es\r\n", UTF_8);
 
         assertThat(settings.members()).isEqualTo(Map.of(1L, "a:1"));
         assertThat(settings.text("data")).isEqualTo("donn\u00e9es");
     }
 
     @Test
-    void commentMayHoldLatin1AndBackslashes() throws IOException {
-        Settings settings = read("# caf\u00e9\n  ! queue\\users\\\ndata=d\n", ISO_8859_1);
+    void commentMayHoldBackslashes() throws IOException {
+        Settings settings = read("# caf\u00e9\n  ! queue\\users\\\ndata=d\n", UTF_8);
 
         assertThat(settings.text("data")).isEqualTo("d");
     }
 
-    @Test
-    void valueInLatin1IsNamed() {
-        assertThatThrownBy(() -> read("data=donn\u00e9es", ISO_8859_1).text("data"))
-                .hasMessageEndingWith("queue.properties: data is not in UTF-8; save the file as UTF-8");
-    }
-
-    @Test
-    void utf16WithoutAMarkIsNamed() {
-        assertThatThrownBy(() -> read("data=d", UTF_16LE)).hasMessageContaining("save it as UTF-8");
+    @ParameterizedTest
+    @CsvSource({"ISO-8859-1, data=donn\u00e9es", "UTF-16, data=d", "UTF-16LE, data=d", "UTF-16BE, data=d"})
+    void anotherEncodingIsRefused(Charset charset, String text) {
+        assertThatThrownBy(() -> read(text, charset))
+                .hasMessageEndingWith("queue.properties: the file is not UTF-8 text; save it as UTF-8");
     }
 
     @ParameterizedTest

@@ -304,12 +304,12 @@ public final class AccessControl {
         }
 
         /**
-         * Reads at least one grant from a file. Its lines are {@code token RIGHTS NAME TOKEN},
+         * Reads at least one grant from a UTF-8 file. Its lines are {@code token RIGHTS NAME TOKEN},
          * {@code certificate RIGHTS NAME}, {@code anonymous RIGHTS}, blank, or comments that start with {@code #}. A token
          * or a certificate's name may be in quotes; such a token is valid with and without them.
          */
         public Builder file(Path file) throws IOException {
-            List<String> lines = CredentialFile.text(CredentialFile.readAllBytes(file))
+            List<String> lines = CredentialFile.text(file, CredentialFile.readAllBytes(file))
                     .lines()
                     .toList();
             int granted = 0;
@@ -332,9 +332,6 @@ public final class AccessControl {
         }
 
         private void parse(String line, String where) {
-            if (CredentialFile.isMisdecoded(line)) {
-                throw new IllegalArgumentException("the text is not UTF-8; save the file in that encoding");
-            }
             String[] words = line.split("\\s+", line.startsWith("certificate") ? 3 : -1);
             switch (words[0] + "/" + words.length) {
                 case "token/4" -> parseToken(words[2], words[3], Right.parse(words[1]), where);

@@ -1,7 +1,5 @@
 package io.balsa.raft.remote.routing;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.balsa.raft.remote.http.AccessControl;
@@ -21,7 +19,6 @@ import io.balsa.raft.remote.protocol.WatchBatch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.net.URLDecoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -32,7 +29,9 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import org.eclipse.jetty.util.UrlEncoded;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -184,16 +183,22 @@ public final class Router implements HttpHandler {
         if (query.isEmpty()) {
             return parameters;
         }
-        try {
-            for (String pair : query.split("&", -1)) {
-                String[] parts = pair.split("=", 2);
-                String value = parts.length == 2 ? URLDecoder.decode(parts[1], UTF_8) : "";
-                if (!pair.isEmpty() && parameters.put(URLDecoder.decode(parts[0], UTF_8), value) != null) {
-                    throw new HttpProblem(400, "parameter '" + parts[0] + "' is given twice");
-                }
+        BiConsumer<String, String> add = (name, value) -> {
+            if (parameters.put(name, value) != null) {
+                throw new HttpProblem(400, "parameter '" + name + "' is given twice");
             }
+        };
+        try {
+            UrlEncoded.decodeUtf8To(
+                    query,
+                    0,
+                    query.length(),
+                    add,
+                    /* allowBadPercent= */ false,
+                    /* allowBadUtf8= */ false,
+                    /* allowTruncatedUtf8= */ false);
         } catch (IllegalArgumentException e) {
-            throw new HttpProblem(400, "the query has an invalid percent escape");
+            throw new HttpProblem(400, "the query is not percent-encoded UTF-8");
         }
         return parameters;
     }

@@ -106,8 +106,33 @@ class RouterTest {
     }
 
     @Test
+    void aQueryIsReadLikeAForm() throws IOException {
+        Map<String, String> read = new HashMap<>();
+        Fake request = new Fake();
+        request.query = "a=b+c%2B;d=e&&%66=%C3%A9%EF%BF%BD&g&=h&i=&";
+
+        request.send(router(OPEN, received -> {
+            read.putAll(received.parameters());
+            return Response.of(200, "text/plain", new byte[0]);
+        }));
+
+        assertThat(read).isEqualTo(Map.of("a", "b c+;d=e", "f", "é\uFFFD", "g", "", "", "h", "i", ""));
+    }
+
+    @Test
     void malformedAndOversizedRequestsAreRefused() throws IOException {
-        for (String query : List.of("group=-1", "group=", "group=2147483648", "group=1&group=2", "a=%zz")) {
+        for (String query : List.of(
+                "group=-1",
+                "group=",
+                "group=2147483648",
+                "group=1&group=2",
+                "a=%zz",
+                "a=%",
+                "a=%+1",
+                "a=%ff",
+                "a=%C3",
+                "a=%C3&b",
+                "%ED%A0%80")) {
             Fake request = new Fake();
             request.query = query;
             assertThat(request.send(OPEN)).as(query).isEqualTo(400);
@@ -161,18 +186,18 @@ class RouterTest {
     @Test
     void anAccessFileLoadsAsEditorsSaveItOrIsRefusedByCause(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("access");
-        for (String encoding : List.of("UTF-8", "UTF-16", "x-UTF-16LE-BOM", "ISO-8859-1")) {
-            Files.writeString(file, "# clés\r\ntoken write app " + TOKEN + "\r\n", Charset.forName(encoding));
-            AccessControl access = AccessControl.builder().file(file).build();
+        Files.writeString(file, "\uFEFF# clés\r\ntoken write app " + TOKEN + "\r\n");
+        AccessControl access = AccessControl.builder().file(file).build();
 
-            assertThat(new Fake().with("Authorization", "Bearer " + TOKEN).send(access))
-                    .isEqualTo(200);
-        }
-        for (String encoding : List.of("UTF-16LE", "ISO-8859-1")) {
-            Files.writeString(file, "certificate admin CN=André", Charset.forName(encoding));
+        assertThat(new Fake().with("Authorization", "Bearer " + TOKEN).send(access))
+                .isEqualTo(200);
+        for (String encoding : List.of("UTF-16", "x-UTF-16LE-BOM", "UTF-16LE", "UTF-16BE", "ISO-8859-1")) {
+            for (String name : encoding.startsWith("ISO") ? List.of("André") : List.of("André", "Ada")) {
+                Files.writeString(file, "certificate admin CN=" + name, Charset.forName(encoding));
 
-            assertThatThrownBy(() -> AccessControl.builder().file(file))
-                    .hasMessageContaining("line 1: the text is not UTF-8");
+                assertThatThrownBy(() -> AccessControl.builder().file(file))
+                        .hasMessage(file + ": the file is not UTF-8 text; save it as UTF-8");
+            }
         }
     }
 

@@ -18,7 +18,6 @@ import io.balsa.raft.text.Numbers;
 import io.balsa.raft.text.Sizes;
 import io.balsa.raft.transport.http.tls.CredentialTargets;
 import io.balsa.raft.transport.http.wire.Address;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -70,7 +69,7 @@ final class TextTargets {
                                 "access-file",
                                 file -> AccessControl.builder().file(file).build())
                         .throwing(IllegalArgumentException.class)
-                        .seededWith(ACCESS_FILE.getBytes(UTF_8), ACCESS_FILE.getBytes(StandardCharsets.UTF_16)),
+                        .seededWith(ACCESS_FILE, "\uFEFF" + ACCESS_FILE),
                 setting(
                         "event-settings",
                         text -> EventLogConfig.of(nested(text)),

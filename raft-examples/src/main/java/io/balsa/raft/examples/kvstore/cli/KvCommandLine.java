@@ -1,6 +1,8 @@
 package io.balsa.raft.examples.kvstore.cli;
 
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +47,7 @@ public final class KvCommandLine extends CommandLine {
                 .map(CommandLine::getCommandSpec)
                 .filter(spec -> spec.userObject() instanceof ClientCommand);
         if (command.isEmpty()) {
-            return wordsOf(argument);
+            return wordsOf(checkedFile(argument));
         }
         String previous = before.get(before.size() - 1);
         if (before.contains("--") || DATA_OPTIONS.contains(previous)) {
@@ -53,21 +55,39 @@ public final class KvCommandLine extends CommandLine {
         }
         Map<String, OptionSpec> options = command.get().optionsMap();
         OptionSpec open = options.get(previous);
-        boolean isOptionValue = open != null && open.arity().min() > 0;
-        List<String> words = isOptionValue || !isOversized(argument) ? wordsOf(argument) : List.of();
-        boolean holdsOptions =
-                !words.isEmpty() && options.containsKey(words.get(0).split("=", 2)[0]);
-        return isOptionValue || holdsOptions ? words : List.of(argument);
+        if (open != null && open.arity().min() > 0) {
+            return wordsOf(checkedFile(argument));
+        }
+        List<String> words = isOversized(argument) ? List.of() : wordsOf(argument);
+        if (words.isEmpty() || !options.containsKey(words.get(0).split("=", 2)[0])) {
+            return List.of(argument);
+        }
+        checkedFile(argument);
+        return words;
     }
 
-    /** The words of an argument file, by picocli's rules; the argument itself if it names no readable file. */
-    private List<String> wordsOf(String argument) {
-        if (new File(argument.substring(1)).isDirectory()) {
-            return List.of(argument);
+    /** picocli would read a file of any size, and replace what it cannot decode. A pipe can be read only once, so it is left to picocli. */
+    private String checkedFile(String argument) {
+        File file = new File(argument.substring(1));
+        if (!file.isFile() || !file.canRead()) {
+            return argument;
         }
         if (isOversized(argument)) {
             throw new ParameterException(
                     this, argument + ": a file of arguments cannot be larger than 4 MiB; check the path");
+        }
+        try {
+            TextFiles.requireUtf8(file.toString(), Files.readAllBytes(file.toPath()));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new ParameterException(this, String.valueOf(e.getMessage()), e);
+        }
+        return argument;
+    }
+
+    /** The words of an argument file, by picocli's rules; the argument itself if it names no readable file. */
+    private static List<String> wordsOf(String argument) {
+        if (new File(argument.substring(1)).isDirectory()) {
+            return List.of(argument);
         }
         return new CommandLine(CommandSpec.create())
                 .setUnmatchedArgumentsAllowed(true)

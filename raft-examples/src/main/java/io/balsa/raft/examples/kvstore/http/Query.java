@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 
 /**
  * The query string of a request. Reads ignore unknown parameters, such as cache busters; writes call {@link #allowOnly}.
+ * Netty's decoder does not split it, because it drops a parameter without a name, so {@code POST /flush?=} would pass (ADR 214).
  *
  * @param parameters still percent-encoded; the last value of a repeated name
  * @param names in order of appearance, with repetitions

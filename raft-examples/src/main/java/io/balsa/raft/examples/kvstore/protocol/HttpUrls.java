@@ -1,15 +1,16 @@
 package io.balsa.raft.examples.kvstore.protocol;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.text.Endpoint;
-import java.io.ByteArrayOutputStream;
-import java.util.Locale;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.net.URLEncoder;
 
 /** Encodes and decodes keys in URLs. */
 public final class HttpUrls {
-
-    private static final String UNRESERVED = "-._~";
 
     private HttpUrls() {}
 
@@ -23,16 +24,10 @@ public final class HttpUrls {
 
     /** Encodes a key as a path segment. */
     public static String encodeKey(String key) {
-        StringBuilder out = new StringBuilder();
-        for (byte b : Bytes.utf8(key).toArray()) {
-            char c = (char) (b & 0xff);
-            boolean plain = c < 128 && (Character.isLetterOrDigit(c) || UNRESERVED.indexOf(c) >= 0);
-            out.append(plain ? String.valueOf(c) : String.format(Locale.ROOT, "%%%02X", (int) c));
-        }
+        Bytes.utf8(key); // refuses an unpaired surrogate, which the encoder would turn into a question mark
+        String encoded = URLEncoder.encode(key, UTF_8).replace("+", "%20");
         // Clients and proxies may normalize away the segments "." and "..", so their dots are encoded.
-        return out.toString().equals(".") || out.toString().equals("..")
-                ? out.toString().replace(".", "%2E")
-                : out.toString();
+        return key.equals(".") || key.equals("..") ? encoded.replace(".", "%2E") : encoded;
     }
 
     /**
@@ -41,7 +36,8 @@ public final class HttpUrls {
      * @throws IllegalArgumentException if the key is invalid
      */
     public static String checkedKey(String key) {
-        return decodeKey(encodeKey(key));
+        checkLength(Bytes.utf8(key));
+        return key;
     }
 
     /**
@@ -50,32 +46,25 @@ public final class HttpUrls {
      * @throws IllegalArgumentException if the segment is not a valid key
      */
     public static String decodeKey(String segment) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        for (int i = 0; i < segment.length(); i++) {
-            char c = segment.charAt(i);
-            if (c == '%') {
-                out.write(hexAt(segment, i + 1));
-                i += 2;
-            } else if (c < 128) {
-                out.write(c);
-            } else {
-                throw new IllegalArgumentException("a key outside of ASCII must be percent-encoded UTF-8");
-            }
+        if (segment.chars().anyMatch(c -> c >= 128)) {
+            throw new IllegalArgumentException("a key outside of ASCII must be percent-encoded UTF-8");
         }
-        if (out.size() < 1 || out.size() > KvCodec.MAX_KEY_BYTES) {
-            throw new IllegalArgumentException(
-                    "a key must have 1 to " + KvCodec.MAX_KEY_BYTES + " bytes, not " + out.size());
+        String octets; // one character for each byte, because Netty would replace malformed UTF-8
+        try {
+            octets = QueryStringDecoder.decodeComponent(segment.replace("+", "%2B"), ISO_8859_1);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("a '%' in a key must be followed by two hexadecimal digits", e);
         }
-        return Bytes.copyOf(out.toByteArray())
-                .asText()
+        Bytes key = Bytes.owned(octets.getBytes(ISO_8859_1));
+        checkLength(key);
+        return key.asText()
                 .orElseThrow(() -> new IllegalArgumentException("a key must be UTF-8 text, percent-encoded"));
     }
 
-    private static int hexAt(String segment, int from) {
-        String digits = segment.substring(Math.min(from, segment.length()), Math.min(from + 2, segment.length()));
-        if (!digits.matches("[0-9A-Fa-f]{2}")) {
-            throw new IllegalArgumentException("a '%' in a key must be followed by two hexadecimal digits");
+    private static void checkLength(Bytes key) {
+        if (key.length() < 1 || key.length() > KvCodec.MAX_KEY_BYTES) {
+            throw new IllegalArgumentException(
+                    "a key must have 1 to " + KvCodec.MAX_KEY_BYTES + " bytes, not " + key.length());
         }
-        return Integer.parseInt(digits, 16);
     }
 }

@@ -51,9 +51,6 @@ public final class Bytes {
 
     /** Decodes the bytes as UTF-8. Returns empty if they are not valid UTF-8. */
     public Optional<String> asText() {
-        if (isAscii()) {
-            return Optional.of(new String(content, StandardCharsets.ISO_8859_1));
-        }
         try {
             return Optional.of(StandardCharsets.UTF_8
                     .newDecoder()
@@ -62,15 +59,6 @@ public final class Bytes {
         } catch (CharacterCodingException e) {
             return Optional.empty();
         }
-    }
-
-    private boolean isAscii() {
-        for (byte value : content) {
-            if (value < 0) {
-                return false;
-            }
-        }
-        return true;
     }
 
     public int length() {

@@ -1,20 +1,25 @@
 package io.balsa.raft.transport.http.credential;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
-/** Reads a file of secrets, tokens, keys or certificates in the encodings that editors and shells produce. */
+/** Reads a file of secrets, tokens, keys or certificates (ADR 214). */
 public final class CredentialFile {
 
     /** The mark that Windows editors put at the start of a file. */
     public static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private static final int MAX_MEBIBYTES = 16;
+
+    /** UTF-16 and UTF-32 without a byte order mark, which are valid UTF-8. A zero byte alone may be part of a secret. */
+    private static final Pattern WIDE_TEXT = Pattern.compile("(?:[^\\x00]\\x00{1,3}){4}");
 
     private static final class TooLarge extends IOException {
         private static final long serialVersionUID = 1;
@@ -50,23 +55,24 @@ public final class CredentialFile {
     }
 
     /**
-     * Decodes UTF-8, or UTF-16 as Windows PowerShell writes it. Byte order marks are removed everywhere, because
-     * concatenated files have several. Malformed bytes become U+FFFD, so that comments may be in any encoding.
+     * Decodes a file's bytes as UTF-8. Byte order marks are removed everywhere, because concatenated files have several.
+     *
+     * @throws IllegalArgumentException if the file has another encoding
      */
-    public static String text(byte[] bytes) {
-        return new String(bytes, charsetOf(bytes)).replace(BYTE_ORDER_MARK, "");
+    public static String text(Path file, byte[] bytes) {
+        String text;
+        try {
+            text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException(notUtf8(file), e);
+        }
+        if (WIDE_TEXT.matcher(text).find()) {
+            throw new IllegalArgumentException(notUtf8(file));
+        }
+        return text.replace(BYTE_ORDER_MARK, "");
     }
 
-    /**
-     * Whether decoded text shows that its file has another encoding, such as Latin-1, or UTF-16 without a byte order
-     * mark.
-     */
-    public static boolean isMisdecoded(String text) {
-        return text.chars().anyMatch(character -> character == 0xFFFD || character == 0);
-    }
-
-    private static Charset charsetOf(byte[] bytes) {
-        int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-        return mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+    static String notUtf8(Path file) {
+        return file + ": the file is not UTF-8 text; save it as UTF-8";
     }
 }

@@ -36,6 +36,9 @@ public final class PemFile {
     /** Elsewhere in a line, the mark is part of a comment. */
     private static final Pattern BEGIN_LINE = Pattern.compile("(?m)^\\h*-----BEGIN ");
 
+    /** A block in UTF-16 or UTF-32, which would otherwise be skipped like a comment. */
+    private static final Pattern WIDE_BEGIN = Pattern.compile(String.join("\\x00{1,3}", "-", "B", "E", "G", "I", "N"));
+
     /** A long SEQUENCE, where a DER file was concatenated with a PEM file. No UTF-8 text has these two bytes. */
     private static final Pattern BINARY_PART = Pattern.compile("(?s)(?:\\A|-----[\\r\\n])(0[\\x80-\\x84].*)");
 
@@ -54,7 +57,11 @@ public final class PemFile {
     public PemFile(Path file, byte[] bytes) throws IOException {
         this.file = file;
         this.bytes = bytes.clone();
-        String text = CredentialFile.text(bytes);
+        // Only the ASCII of the blocks counts, and the rest of the file may be binary.
+        String text = new String(bytes, StandardCharsets.UTF_8).replace(CredentialFile.BYTE_ORDER_MARK, "");
+        if (WIDE_BEGIN.matcher(text).find()) {
+            throw new IOException(CredentialFile.notUtf8(file));
+        }
         if (bytes.length > 0 && bytes[0] == 0x30 && !text.contains("-----BEGIN ")) { // the tag of a SEQUENCE
             blocks.add(new Block(DER, bytes));
             incomplete = false;

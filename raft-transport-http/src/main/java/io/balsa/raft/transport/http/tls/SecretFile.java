@@ -54,8 +54,12 @@ final class SecretFile {
      */
     static List<String> read(Path file) throws IOException {
         byte[] bytes = CredentialFile.read(file);
-        List<String> lines =
-                CredentialFile.text(bytes).lines().map(String::strip).toList();
+        List<String> lines;
+        try {
+            lines = CredentialFile.text(file, bytes).lines().map(String::strip).toList();
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
         List<String> secrets = parse(file, lines);
         List<String> nonEmpty = lines.stream().filter(line -> !line.isEmpty()).toList();
         if (nonEmpty.size() == 1 && secrets.isEmpty()) {
@@ -102,6 +106,7 @@ final class SecretFile {
     }
 
     private static String requireValid(String where, String secret) throws IOException {
+        // An editor that saves random bytes as UTF-8 turns most of them into this one character.
         if (secret.contains("\uFFFD")) {
             throw new IOException(where + "the secret is not UTF-8 text; create it with 'openssl rand -hex 32'");
         }

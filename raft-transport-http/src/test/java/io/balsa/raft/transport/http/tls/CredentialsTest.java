@@ -126,16 +126,27 @@ class CredentialsTest {
         assertThatCode(() -> load(Tls.pkcs12(store, "right"))).doesNotThrowAnyException();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    @Test
     @DisplayName("may have a byte order mark, CRLF and indentation")
-    void mayHaveWindowsEncodings(String charset) throws IOException {
+    void mayComeFromWindows() throws IOException {
         for (Path file : List.of(issued.certificateFile(), issued.keyFile(), authority.file())) {
-            Files.writeString(
-                    file, "\uFEFF" + Files.readString(file).replace("\n", "\r\n  "), Charset.forName(charset));
+            Files.writeString(file, "\uFEFF" + Files.readString(file).replace("\n", "\r\n  "));
         }
 
         assertThat(load(authority.tls(issued)).ownCertificate()).contains(issued.certificate());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
+    @DisplayName("are refused in a wide encoding, also if only an appended block has it")
+    void mustNotBeWide(Charset charset) throws IOException {
+        String pem = Files.readString(authority.file());
+        Path whole = Files.writeString(directory.resolve("whole"), pem, charset);
+        Path appended = Files.writeString(issued.certificateFile(), pem, charset, StandardOpenOption.APPEND);
+
+        for (Path file : List.of(whole, appended)) {
+            assertRefused(file, issued.keyFile(), file + ": the file is not UTF-8 text; save it as UTF-8");
+        }
     }
 
     @Test

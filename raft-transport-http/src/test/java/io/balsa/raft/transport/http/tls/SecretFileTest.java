@@ -47,10 +47,22 @@ class SecretFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16", "x-UTF-16LE-BOM", "ISO-8859-1"})
-    void isReadInCommonEncodings(String charset) throws IOException {
-        assertThat(read(("# clé\r\n" + SECRET + "\r\n").getBytes(Charset.forName(charset))))
-                .startsWith(SECRET);
+    @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
+    void isRefusedInAWideEncoding(Charset charset) {
+        assertThatThrownBy(() -> read(SECRET.getBytes(charset)))
+                .isInstanceOf(IOException.class)
+                .hasMessage(directory.resolve("secret") + ": the file is not UTF-8 text; save it as UTF-8");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {SECRET + "é€😀", SECRET + "\0", "a\0b\0" + SECRET + "\0\0\0\0"})
+    void keepsEveryCharacterOfUtf8(String secret) throws IOException {
+        assertThat(read("# clé\r\n" + secret + "\r\n")).containsExactly(secret, MARK + secret);
+    }
+
+    @Test
+    void isRefusedIfAnEditorReplacedBytes() {
+        assertThatThrownBy(() -> read(SECRET + "\uFFFD")).hasMessageContaining("line 1: the secret is not UTF-8");
     }
 
     @Test
@@ -105,7 +117,8 @@ class SecretFileTest {
         "-----BEGIN KEY-----|@, line 1: this block has no END",
         "@|-----END KEY-----, line 2: this block has no BEGIN",
         "@@|abcd, line 2: a secret needs at least 32",
-        "@é, not UTF-8"
+        "@é, save it as UTF-8",
+        "# clé|@, save it as UTF-8"
     })
     void isRefusedWithAMessageThatOmitsTheSecret(String text, String reason) {
         byte[] bytes = text.replace("@", SECRET).replace('|', '\n').getBytes(StandardCharsets.ISO_8859_1);

@@ -1,0 +1,39 @@
+package io.balsa.raft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine.ParameterException;
+
+final class ArgumentFileTest {
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void utf8IsExpanded() throws IOException {
+        Path file = Files.writeString(directory.resolve("arguments"), "# cl\u00e9\r\nstatus --cluster a:1\r\n");
+
+        assertThat(BalsaMain.commandLine().parseArgs("@" + file).expandedArgs())
+                .containsExactly("status", "--cluster", "a:1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ISO-8859-1, cl\u00e9", "UTF-16, key", "UTF-16LE, key", "UTF-16BE, key"})
+    void anotherEncodingIsRefused(Charset charset, String name) throws IOException {
+        Path file =
+                Files.writeString(directory.resolve("arguments"), "status --cluster a:1 --token-file " + name, charset);
+
+        assertThatThrownBy(() -> BalsaMain.commandLine().parseArgs("@" + file))
+                .isInstanceOf(ParameterException.class)
+                .hasMessage(file + ": the file is not UTF-8 text; save it as UTF-8");
+    }
+}
