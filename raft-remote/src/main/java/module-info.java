@@ -1,5 +1,6 @@
 /** A client, an endpoint and an admin API for any Balsa service. */
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // the target of the qualified export is compiled after this module
 module io.balsa.raft.remote {
     requires static org.jspecify;
     requires transitive io.balsa.raft;
@@ -25,4 +26,6 @@ module io.balsa.raft.remote {
     exports io.balsa.raft.remote.admin;
     exports io.balsa.raft.remote.http;
     exports io.balsa.raft.remote.live;
+    exports io.balsa.raft.remote.setting to
+            io.balsa.raft.spring;
 }

@@ -141,8 +141,8 @@ class WitnessCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --join                               | must not list it with --join
-            --set electionTimeot=1s              | --set electionTimeot=1s: no duration
-            --set preVote=yes                    | true or false
+            --set electionTimeot=1s              | --set electionTimeot=1s: the setting is unknown
+            --set preVote=maybe                  | true or false
             --set maxCommandBytes=9GiB           | --set maxCommandBytes=9GiB
             --set snapshots.minLogPercent=5000   | minLogPercent
             --heartbeat 1h                       | heartbeatInterval

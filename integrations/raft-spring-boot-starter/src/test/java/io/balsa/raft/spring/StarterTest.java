@@ -149,7 +149,7 @@ class StarterTest {
                         "balsa.config.max-command-bytes=64KiB",
                         "balsa.config.lease-reads=on",
                         "balsa.config.idle-strategy=park",
-                        "balsa.snapshots.every-entries=5_000")
+                        "balsa.snapshots.every-entries=50k")
                 .withBean(RaftNodeCustomizer.class, () -> builder -> builder.cluster("custom"))
                 .withClassLoader(
                         new FilteredClassLoader("org.springframework.boot.health", "org.springframework.boot.actuate"))
@@ -161,7 +161,7 @@ class StarterTest {
                     assertThat(config.resultsVersion()).isEqualTo(7);
                     assertThat(config.maxCommandBytes()).isEqualTo(65_536);
                     assertThat(config.leaseReads()).isTrue();
-                    assertThat(config.snapshots().everyEntries()).isEqualTo(5000);
+                    assertThat(config.snapshots().everyEntries()).isEqualTo(51_200);
                     assertThat(context.getBean(RaftNode.class).identity().cluster())
                             .isEqualTo("custom");
                     assertThat(context).doesNotHaveBean("raftHealthIndicator");

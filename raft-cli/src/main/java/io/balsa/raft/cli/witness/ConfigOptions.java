@@ -2,26 +2,16 @@ package io.balsa.raft.cli.witness;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SnapshotConfig;
-import io.balsa.raft.text.Durations;
-import io.balsa.raft.text.Sizes;
-import java.lang.reflect.Method;
+import io.balsa.raft.remote.setting.BuilderSetting;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Function;
 import picocli.CommandLine.Option;
 
 /** The witness's {@link RaftConfig}. {@code --set} calls the builders by reflection, so that a new setting needs no new option. */
 final class ConfigOptions {
 
     private static final String SNAPSHOTS = "snapshots.";
-
-    private static final Map<Class<?>, Function<String, Object>> PARSERS = Map.of(
-            Duration.class, Durations::parse,
-            long.class, Sizes::parse,
-            int.class, text -> Math.toIntExact(Sizes.parse(text)),
-            double.class, Double::valueOf,
-            boolean.class, ConfigOptions::parseBoolean);
 
     private final RaftConfig.Builder config = RaftConfig.builder().transferOnClose(true);
 
@@ -53,31 +43,17 @@ final class ConfigOptions {
             try {
                 boolean nested = name.startsWith(SNAPSHOTS);
                 set(nested ? snapshots : config, name.substring(nested ? SNAPSHOTS.length() : 0), value);
-            } catch (IllegalArgumentException | ArithmeticException | ReflectiveOperationException e) {
+            } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException("--set " + name + "=" + value + ": " + e.getMessage(), e);
             }
         });
         return config.snapshots(snapshots.build()).build();
     }
 
-    private static void set(Object builder, String name, String value) throws ReflectiveOperationException {
-        for (Method setter : builder.getClass().getMethods()) {
-            boolean matches = setter.getName().equals(name)
-                    && setter.getParameterCount() == 1
-                    && setter.getReturnType() == builder.getClass();
-            Function<String, Object> parser = matches ? PARSERS.get(setter.getParameterTypes()[0]) : null;
-            if (parser != null) {
-                setter.invoke(builder, parser.apply(value));
-                return;
-            }
-        }
-        throw new IllegalArgumentException("no duration, number or switch of RaftConfig has this name");
-    }
-
-    private static boolean parseBoolean(String text) {
-        if (!text.equals("true") && !text.equals("false")) {
-            throw new IllegalArgumentException("the value must be true or false");
-        }
-        return text.equals("true");
+    private static void set(Object builder, String name, String value) {
+        BuilderSetting.find(builder, name)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "the setting is unknown; use one of " + BuilderSetting.names(builder)))
+                .set(builder, value);
     }
 }
