@@ -7,6 +7,7 @@ import io.balsa.raft.cli.admin.PolicyCommand;
 import io.balsa.raft.cli.admin.StatusCommand;
 import io.balsa.raft.cli.common.CommandLines;
 import io.balsa.raft.cli.common.CompletionCommand;
+import io.balsa.raft.cli.common.ShellText;
 import io.balsa.raft.cli.doctor.DoctorCommand;
 import io.balsa.raft.cli.doctor.EventsCommand;
 import io.balsa.raft.cli.store.ForceMembershipCommand;
@@ -75,6 +76,16 @@ public abstract class MainCommand implements Runnable {
     protected static int execute(CommandLine line, String[] args) {
         PrintWriter out = new PrintWriter(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
         return line.setOut(out).execute(args);
+    }
+
+    /** Replaces control characters with backslash escapes, so that stored text cannot control the terminal or break a line. */
+    public static String escaped(String text) {
+        return ShellText.escaped(text);
+    }
+
+    /** Like {@link #escaped} for a line of JSON, which keeps its meaning. */
+    public static String escapedJson(String line) {
+        return ShellText.escapedJson(line);
     }
 
     @Option(names = "--verbose", description = "Log at INFO level to standard error.", scope = ScopeType.INHERIT)

@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Prints text that others have stored, so that it cannot control the terminal or break a line. */
-final class ShellText {
+public final class ShellText {
 
     /** The two ranges are the bidirectional embeddings, overrides and isolates, which can reorder the rest of a line. */
     private static final Pattern CONTROL =
@@ -16,12 +16,12 @@ final class ShellText {
     private ShellText() {}
 
     /** Replaces control characters with backslash escapes. */
-    static String escaped(String text) {
+    public static String escaped(String text) {
         return CONTROL.matcher(text).replaceAll(match -> Matcher.quoteReplacement(escape(match.group())));
     }
 
     /** Escapes the control characters that JSON allows in a string. The line keeps its meaning. */
-    static String escapedJson(String line) {
+    public static String escapedJson(String line) {
         return CONTROL.matcher(line)
                 .replaceAll(match -> Matcher.quoteReplacement(
                         "\\u" + HexFormat.of().toHexDigits(match.group().charAt(0))));

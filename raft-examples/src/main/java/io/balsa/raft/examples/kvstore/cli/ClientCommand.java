@@ -1,10 +1,10 @@
 package io.balsa.raft.examples.kvstore.cli;
 
 import io.balsa.raft.cli.ClientOptions;
+import io.balsa.raft.cli.MainCommand;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.client.KvClient.UnknownOutcome;
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
-import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.remote.admin.HttpAnswer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Base class of the commands that read or write keys. */
 abstract class ClientCommand extends Subcommand {
@@ -38,7 +39,7 @@ abstract class ClientCommand extends Subcommand {
         }
 
         final CommandFailure noSuchKey() {
-            return new CommandFailure("there is no key " + ShellText.quoted(key));
+            return new CommandFailure("there is no key " + quoted(key));
         }
     }
 
@@ -71,10 +72,22 @@ abstract class ClientCommand extends Subcommand {
 
     final void print(Object json, String text) {
         if (asJson) {
-            out().println(ShellText.safeJson(StrictJson.line(json)));
+            out().println(MainCommand.escapedJson(JsonMapper.shared().writeValueAsString(json)));
         } else if (!text.isEmpty()) {
             out().println(text);
         }
+    }
+
+    /** The text itself, or {@link #quoted} if it has control characters. */
+    static String safe(String text) {
+        return MainCommand.escaped(text).equals(text) ? text : quoted(text);
+    }
+
+    /** One word for bash: {@code 'text'}, or {@code $'text'} with escapes if it has control characters. */
+    static String quoted(String text) {
+        return MainCommand.escaped(text).equals(text)
+                ? "'" + text.replace("'", "'\\''") + "'"
+                : "$'" + MainCommand.escaped(text.replace("\\", "\\\\").replace("'", "\\'")) + "'";
     }
 
     static CommandFailure cannot(String what, Path file, IOException cause) {

@@ -4,7 +4,6 @@ import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.client.KvClient.UnknownOutcome;
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
 import io.balsa.raft.examples.kvstore.protocol.Json;
-import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.remote.admin.HttpAnswer;
@@ -33,6 +32,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The commands that read and write keys, such as {@code put}, {@code get}, {@code scan} and {@code batch}. */
 public final class ClientCommands {
@@ -190,7 +190,7 @@ public final class ClientCommands {
             Map<String, @Nullable String> body = new LinkedHashMap<>();
             body.put("expect", expectation.expect);
             body.put("value", value);
-            HttpAnswer answer = ask("POST", path("/cas"), StrictJson.write(body));
+            HttpAnswer answer = ask("POST", path("/cas"), JsonMapper.shared().writeValueAsBytes(body));
             if (answer.status() == 409) {
                 JsonNode mismatch = answer.json();
                 throw new CommandFailure("nothing was changed: " + describe(mismatch));
@@ -202,7 +202,7 @@ public final class ClientCommands {
         private static String describe(JsonNode mismatch) {
             JsonNode actual = mismatch.path("actual");
             if (actual.isString()) {
-                return "the key holds " + ShellText.quoted(actual.stringValue());
+                return "the key holds " + quoted(actual.stringValue());
             }
             return actual.isNull() ? "there is no such key" : "the key holds bytes that are not text";
         }
@@ -221,7 +221,7 @@ public final class ClientCommands {
 
         @Override
         public Integer call() throws CommandFailure {
-            byte[] body = StrictJson.write(Map.of("by", by));
+            byte[] body = JsonMapper.shared().writeValueAsBytes(Map.of("by", by));
             JsonNode answer = successOf(ask("POST", path("/increment"), body));
             print(answer, answer.path("value").asString());
             return ExitCode.OK;
@@ -259,7 +259,8 @@ public final class ClientCommands {
             oneOf(ttl != null, never, "an expire needs DURATION or --never, and not both");
             Map<String, @Nullable Long> body =
                     Collections.singletonMap("ttlMillis", ttl == null ? null : ttl.toMillis());
-            JsonNode answer = successOf(ask("POST", path("/expire"), StrictJson.write(body)));
+            JsonNode answer =
+                    successOf(ask("POST", path("/expire"), JsonMapper.shared().writeValueAsBytes(body)));
             if (!answer.path("existed").asBoolean(false)) {
                 throw noSuchKey();
             }
@@ -310,7 +311,7 @@ public final class ClientCommands {
         public Integer call() throws CommandFailure {
             JsonNode answer = successOf(ask("GET", "/keys" + query(), NOTHING));
             List<String> keys = new ArrayList<>();
-            answer.path("keys").forEach(key -> keys.add(ShellText.safe(key.asString())));
+            answer.path("keys").forEach(key -> keys.add(safe(key.asString())));
             print(answer, String.join(System.lineSeparator(), keys));
             return ExitCode.OK;
         }
@@ -361,17 +362,16 @@ public final class ClientCommands {
             if (!next.isEmpty() && !asJson) {
                 out().println(
                                 next.indexOf(0) < 0
-                                        ? "there may be more: --after " + ShellText.quoted(next)
+                                        ? "there may be more: --after " + quoted(next)
                                         : "there may be more, but no shell can pass the NUL in the last key: use another --limit, or none");
             }
             return ExitCode.OK;
         }
 
         private static String line(JsonNode entry) {
-            String value = ShellText.safe(entry.path("value").asString("(not text)"));
+            String value = safe(entry.path("value").asString("(not text)"));
             String ttl = entry.path("ttlMillis").asString("");
-            return ShellText.safe(entry.path("key").asString()) + "\t" + value
-                    + (ttl.isEmpty() ? "" : "\t" + ttl + " ms");
+            return safe(entry.path("key").asString()) + "\t" + value + (ttl.isEmpty() ? "" : "\t" + ttl + " ms");
         }
     }
 
@@ -391,7 +391,7 @@ public final class ClientCommands {
             for (JsonNode result : answer.path("results")) {
                 String value = result.path("value").asString(result.has("valueBase64") ? "(not text)" : "");
                 lines.add((lines.size() + 1) + " " + result.path("status").asString()
-                        + (value.isEmpty() ? "" : " " + ShellText.safe(value)));
+                        + (value.isEmpty() ? "" : " " + safe(value)));
             }
             print(answer, String.join(System.lineSeparator(), lines));
             return ExitCode.OK;
@@ -399,7 +399,7 @@ public final class ClientCommands {
 
         private byte[] commands() throws CommandFailure {
             try (InputStream in = file.toString().equals("-") ? System.in : Files.newInputStream(file)) {
-                return readBody(in, "batch");
+                return TextFiles.requireUtf8(file.toString(), readBody(in, "batch"));
             } catch (IOException e) {
                 throw cannot("read", file, e);
             }

@@ -4,7 +4,6 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.EventLogConfig;
 import io.balsa.raft.examples.kvstore.http.ClientSecurity;
-import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.examples.kvstore.server.KvServer;
 import io.balsa.raft.examples.kvstore.server.PeerSecurity;
 import io.balsa.raft.examples.kvstore.server.Peers;
@@ -33,6 +32,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** {@code kvstore server}: runs one server until SIGTERM or Ctrl-C. */
 @Command(name = "server", description = "Runs one server of a cluster, until SIGTERM or Ctrl-C.")
@@ -119,6 +119,7 @@ public final class ServerCommand extends Subcommand {
 
     @Option(
             names = "--snapshot-every",
+            converter = SizeConverter.class,
             paramLabel = "N",
             description =
                     "Entries between snapshots; 0 disables this trigger (default: from 100000, growing with the state).")
@@ -134,6 +135,7 @@ public final class ServerCommand extends Subcommand {
 
     @Option(
             names = "--snapshot-trailing",
+            converter = SizeConverter.class,
             paramLabel = "N",
             description =
                     "Entries kept behind a snapshot for lagging followers (default: from 10000, growing with the state).")
@@ -202,7 +204,8 @@ public final class ServerCommand extends Subcommand {
             String answers = server.clientAddress().toString();
             out.println(
                     json
-                            ? StrictJson.line(Map.of("id", id, "cluster", cluster, "clients", answers))
+                            ? JsonMapper.shared()
+                                    .writeValueAsString(Map.of("id", id, "cluster", cluster, "clients", answers))
                             : "node " + id + " of cluster '" + cluster + "' answers clients at " + answers);
             if (page && !json) {
                 out.println("the live page is at " + answers + ServerPage.PATH);
@@ -279,7 +282,7 @@ public final class ServerCommand extends Subcommand {
         watcher.start();
     }
 
-    /** Parses a size such as {@code 64MiB}. */
+    /** Parses a size or a count, such as {@code 64MiB} or {@code 50k}. */
     static final class SizeConverter implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {

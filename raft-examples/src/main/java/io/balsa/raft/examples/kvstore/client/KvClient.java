@@ -2,7 +2,6 @@ package io.balsa.raft.examples.kvstore.client;
 
 import io.balsa.raft.examples.kvstore.protocol.HttpContract;
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
-import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.ClusterHttpClient;
 import io.balsa.raft.remote.admin.HttpAnswer;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A thread-safe client of the store. {@link ClusterHttpClient} finds the leader and retries when that is safe.
@@ -108,7 +108,8 @@ public final class KvClient {
         Map<String, @Nullable String> body = new LinkedHashMap<>();
         body.put("expect", expect);
         body.put("value", value);
-        HttpAnswer answer = send("POST", pathOf(key) + "/cas", StrictJson.write(body), UnknownOutcome.FAIL);
+        HttpAnswer answer =
+                send("POST", pathOf(key) + "/cas", JsonMapper.shared().writeValueAsBytes(body), UnknownOutcome.FAIL);
         if (answer.status() == 409) {
             return Optional.of(answer.json());
         }

@@ -2,7 +2,6 @@ package io.balsa.raft.examples.kvstore.demo;
 
 import io.balsa.raft.examples.Directories;
 import io.balsa.raft.examples.kvstore.cli.Subcommand;
-import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.text.Endpoint;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,6 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.json.JsonMapper;
 
 /** {@code kvstore demo}: shows that killing the leader loses no acknowledged write. */
 @Command(
@@ -60,7 +60,7 @@ public final class DemoCommand extends Subcommand {
             }
         }
         if (json) {
-            out().println(StrictJson.line(Map.of("everyCheckHeld", passed)));
+            out().println(JsonMapper.shared().writeValueAsString(Map.of("everyCheckHeld", passed)));
         }
         return passed ? ExitCode.OK : ExitCode.SOFTWARE;
     }

@@ -1,18 +1,17 @@
 package io.balsa.raft.examples.kvstore.demo;
 
-import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Relays a server's event stream on its own thread, reconnecting after restarts. */
 final class StreamRelay implements AutoCloseable {
@@ -58,8 +57,8 @@ final class StreamRelay implements AutoCloseable {
         try (Stream<String> lines =
                 http.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
             lines.filter(line -> line.startsWith(DATA))
-                    .map(line -> line.substring(DATA.length()).getBytes(StandardCharsets.UTF_8))
-                    .forEach(json -> receiver.accept(StrictJson.readObject(json)));
+                    .map(line -> line.substring(DATA.length()))
+                    .forEach(json -> receiver.accept(JsonMapper.shared().readTree(json)));
         } catch (IOException | UncheckedIOException e) {
             // The server is down or still starting.
         }

@@ -3,7 +3,6 @@ package io.balsa.raft.examples.kvstore.http;
 import io.balsa.raft.Applied;
 import io.balsa.raft.examples.kvstore.protocol.HttpContract;
 import io.balsa.raft.examples.kvstore.protocol.Json;
-import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KeyScan;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Converts command and read results to HTTP replies. */
 final class KvAnswers {
@@ -30,7 +30,7 @@ final class KvAnswers {
     private KvAnswers() {}
 
     static Response json(int status, Object body) {
-        return Response.of(status, HttpContract.JSON, StrictJson.write(body));
+        return Response.of(status, HttpContract.JSON, JsonMapper.shared().writeValueAsBytes(body));
     }
 
     /** Status 504: the write may or may not take effect. */

@@ -2,7 +2,6 @@ package io.balsa.raft.examples.kvstore.http;
 
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
 import io.balsa.raft.examples.kvstore.protocol.Json;
-import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.examples.kvstore.state.KvCommand;
@@ -38,10 +37,10 @@ final class KvRequests {
         }
         try {
             return switch (route.kind()) {
-                case CAS -> Json.compareAndSet(route.key(), StrictJson.object(body, Set.of("expect", "value")));
-                case INCREMENT -> increment(route.key(), StrictJson.optionalObject(body, Set.of("by")));
-                case EXPIRE -> expire(route.key(), StrictJson.object(body, Set.of(TTL)));
-                case BATCH -> StrictJson.parse(body, KvRequests::batch);
+                case CAS -> Json.compareAndSet(route.key(), RequestJson.object(body, Set.of("expect", "value")));
+                case INCREMENT -> increment(route.key(), RequestJson.optionalObject(body, Set.of("by")));
+                case EXPIRE -> expire(route.key(), RequestJson.object(body, Set.of(TTL)));
+                case BATCH -> RequestJson.parse(body, KvRequests::batch);
                 case FLUSH -> withoutBody(new KvCommand.Flush(), body);
                 default -> puts ? put(route.key(), body, query) : withoutBody(new KvCommand.Delete(route.key()), body);
             };
@@ -61,7 +60,7 @@ final class KvRequests {
 
     private static KvCommand withoutBody(KvCommand command, byte[] body) {
         try {
-            StrictJson.optionalObject(body, Set.of());
+            RequestJson.optionalObject(body, Set.of());
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("this request takes no body", e);
         }
@@ -76,8 +75,8 @@ final class KvRequests {
         if (ttl.isPresent()) {
             throw new IllegalArgumentException("with format=json, '" + TTL + "' belongs in the body");
         }
-        JsonNode json = StrictJson.object(body, Set.of("value", "valueBase64", TTL));
-        return put(key, value(json), StrictJson.number(json, TTL));
+        JsonNode json = RequestJson.object(body, Set.of("value", "valueBase64", TTL));
+        return put(key, value(json), RequestJson.number(json, TTL));
     }
 
     private static KvCommand put(String key, Bytes value, OptionalLong ttl) {
@@ -87,14 +86,14 @@ final class KvRequests {
     }
 
     private static KvCommand increment(String key, JsonNode body) {
-        return new KvCommand.Increment(key, StrictJson.number(body, "by").orElse(1));
+        return new KvCommand.Increment(key, RequestJson.number(body, "by").orElse(1));
     }
 
     private static KvCommand expire(String key, JsonNode body) {
         if (!body.has(TTL)) {
             throw new IllegalArgumentException("the body needs '" + TTL + "', a number, or null for never");
         }
-        OptionalLong ttl = StrictJson.number(body, TTL);
+        OptionalLong ttl = RequestJson.number(body, TTL);
         return new KvCommand.Expire(key, ttl.isEmpty() ? 0 : checkedTtl(ttl.getAsLong()));
     }
 
@@ -109,7 +108,7 @@ final class KvRequests {
     private static KvCommand batch(JsonParser parser) {
         List<KvCommand> commands = new ArrayList<>();
         for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-            StrictJson.requireKnown(name, Set.of("commands"));
+            RequestJson.requireKnown(name, Set.of("commands"));
             if (parser.nextToken() != JsonToken.START_ARRAY) {
                 throw needsCommands();
             }
@@ -118,7 +117,7 @@ final class KvRequests {
                     throw needsCommands();
                 }
                 try {
-                    commands.add(batchItem(StrictJson.object(parser, ALL_FIELDS)));
+                    commands.add(batchItem(RequestJson.object(parser, ALL_FIELDS)));
                 } catch (IllegalArgumentException e) {
                     throw new IllegalArgumentException("command " + (commands.size() + 1) + ": " + e.getMessage(), e);
                 }
@@ -135,9 +134,9 @@ final class KvRequests {
     }
 
     private static KvCommand batchItem(JsonNode json) {
-        String key = HttpUrls.checkedKey(StrictJson.text(json, "key"));
-        return switch (StrictJson.text(json, "op")) {
-            case "put" -> put(key, value(fields(json, "value", "valueBase64", TTL)), StrictJson.number(json, TTL));
+        String key = HttpUrls.checkedKey(RequestJson.text(json, "key"));
+        return switch (RequestJson.text(json, "op")) {
+            case "put" -> put(key, value(fields(json, "value", "valueBase64", TTL)), RequestJson.number(json, TTL));
             case "get" -> new KvCommand.Get(keyOnly(json, key));
             case "delete" -> new KvCommand.Delete(keyOnly(json, key));
             case "cas" -> Json.compareAndSet(key, fields(json, "expect", "value"));
@@ -155,7 +154,8 @@ final class KvRequests {
     private static JsonNode fields(JsonNode json, String... names) {
         Set<String> all = new HashSet<>(COMMON_FIELDS);
         all.addAll(List.of(names));
-        return StrictJson.only(json, all);
+        json.propertyNames().forEach(name -> RequestJson.requireKnown(name, all));
+        return json;
     }
 
     private static Bytes value(JsonNode json) {
@@ -163,7 +163,7 @@ final class KvRequests {
             throw new IllegalArgumentException("a put needs 'value' or 'valueBase64', and not both");
         }
         return json.has("value")
-                ? Bytes.utf8(StrictJson.text(json, "value"))
-                : Bytes.owned(Base64.getDecoder().decode(StrictJson.text(json, "valueBase64")));
+                ? Bytes.utf8(RequestJson.text(json, "value"))
+                : Bytes.owned(Base64.getDecoder().decode(RequestJson.text(json, "valueBase64")));
     }
 }

@@ -9,12 +9,13 @@ import io.balsa.raft.cli.common.StillWorking;
 import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.kvstore.KvStoreMain;
 import io.balsa.raft.examples.kvstore.http.FakeServerFixture;
-import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
@@ -225,6 +227,21 @@ class ClientCommandsTest extends FakeServerFixture {
         assertThat(Examples.kvstore("get", "a", "--cluster", value).out()).isEqualTo(lines(options));
         assertThat(Examples.kvstore(line).out()).isEqualTo(lines(options));
         assertThat(Examples.kvstore("status", options).exitCode()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ISO-8859-1, gr\u00fcn", "UTF-16, green", "UTF-16LE, green", "UTF-16BE, green"})
+    @DisplayName("refuse a batch or a file of arguments that is not UTF-8")
+    void refuseOtherEncodings(Charset charset, String key) throws IOException {
+        String commands = "{\"commands\": [{\"op\": \"delete\", \"key\": \"" + key + "\"}]}";
+        Path batch = Files.writeString(directory.resolve("batch"), commands, charset);
+        Path line = Files.writeString(directory.resolve("line"), "delete " + key, charset);
+
+        assertThat(run("batch", batch.toString()).err())
+                .contains(batch + ": the file is not UTF-8 text; save it as UTF-8");
+        assertThat(Examples.kvstore("@" + line).err())
+                .contains(line + ": the file is not UTF-8 text; save it as UTF-8");
+        assertThat(node.lastIndex()).isZero();
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.balsa.raft.examples.kvstore.http;
 
-import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.examples.kvstore.state.KvStateMachine;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.text.Endpoint;
 import java.io.IOException;
 import java.net.URI;

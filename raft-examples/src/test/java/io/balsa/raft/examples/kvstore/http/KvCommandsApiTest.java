@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.examples.kvstore.server.ExpiryTicker;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.examples.kvstore.state.KvCommand;
 import io.balsa.raft.examples.kvstore.state.KvEntry;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
