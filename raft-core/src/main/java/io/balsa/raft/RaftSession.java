@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.session.SessionAnswer;
@@ -82,6 +83,7 @@ public final class RaftSession {
 
     private final AtomicReference<SessionChannel> route;
     private final SessionRetry retry;
+    private final ContextLoader loader;
     private final long id;
     private final OpenCommands commands;
     private final long firstFreshSequence; // from which no earlier process can have sent a number
@@ -89,6 +91,7 @@ public final class RaftSession {
     private RaftSession(
             AtomicReference<SessionChannel> route,
             SessionRetry retry,
+            ContextLoader loader,
             long id,
             OpenCommands commands,
             long firstFreshSequence) {
@@ -97,6 +100,7 @@ public final class RaftSession {
         }
         this.route = route;
         this.retry = retry;
+        this.loader = loader;
         this.id = id;
         this.commands = commands;
         this.firstFreshSequence = firstFreshSequence;
@@ -117,10 +121,11 @@ public final class RaftSession {
         byte[] request = new SessionRequest.Open(expiryEntries).encode();
         AtomicReference<SessionChannel> route = new AtomicReference<>(Objects.requireNonNull(channel, "channel"));
         Objects.requireNonNull(retry, "retry");
-        return ask(route, retry, request::clone, (answer, opened) -> {
+        ContextLoader loader = ContextLoader.of(channel);
+        return ask(route, retry, loader, request::clone, (answer, opened) -> {
             if (answer instanceof SessionAnswer.Opened fresh) {
                 OpenCommands none = new OpenCommands(1, Collections.emptySortedMap());
-                opened.complete(new RaftSession(route, retry, fresh.session(), none, 1));
+                opened.complete(new RaftSession(route, retry, loader, fresh.session(), none, 1));
             } else {
                 opened.completeExceptionally(unexpected(answer));
             }
@@ -152,6 +157,7 @@ public final class RaftSession {
         return new RaftSession(
                 new AtomicReference<>(Objects.requireNonNull(channel, "channel")),
                 Objects.requireNonNull(retry, "retry"),
+                ContextLoader.of(channel),
                 id,
                 new OpenCommands(nextSequence, unresolved),
                 Long.MAX_VALUE);
@@ -230,7 +236,7 @@ public final class RaftSession {
      * @return completion; or a {@link SessionExpiredException}, or the last attempt's failure
      */
     public CompletableFuture<Void> keepAlive() {
-        return ask(route, retry, this::keepAliveRequest, (answer, done) -> {
+        return ask(route, retry, loader, this::keepAliveRequest, (answer, done) -> {
             if (answer instanceof SessionAnswer.KeptAlive) {
                 done.complete(null);
             } else {
@@ -248,7 +254,7 @@ public final class RaftSession {
     public CompletableFuture<Void> end() {
         onEnded();
         byte[] request = new SessionRequest.Close(id).encode();
-        return ask(route, retry, request::clone, (answer, done) -> {
+        return ask(route, retry, loader, request::clone, (answer, done) -> {
             if (answer instanceof SessionAnswer.Closed || isExpiry(answer)) {
                 done.complete(null);
             } else {
@@ -352,7 +358,7 @@ public final class RaftSession {
                 return mayBeApplied || !(isOverload(failure) && commands.holdsUpArrivals(command));
             }
         };
-        new SessionExchange(route, retry, request, command.mayBeApplied(), asker, command.answer()).attempt();
+        new SessionExchange(route, retry, loader, request, command.mayBeApplied(), asker, command.answer()).attempt();
     }
 
     private void settle(OpenCommand command, SessionAnswer answer, boolean isRepeated) {
@@ -452,6 +458,7 @@ public final class RaftSession {
     private static <T> CompletableFuture<T> ask(
             AtomicReference<SessionChannel> route,
             SessionRetry retry,
+            ContextLoader loader,
             Supplier<byte[]> request,
             BiConsumer<SessionAnswer, CompletableFuture<T>> conclusion) {
         OwnedFuture<T> future = new OwnedFuture<>();
@@ -471,7 +478,7 @@ public final class RaftSession {
                 return future.isDone();
             }
         };
-        new SessionExchange(route, retry, request, false, asker, future).attempt();
+        new SessionExchange(route, retry, loader, request, false, asker, future).attempt();
         return future;
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.async.LocalChannel;
 import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.async.SessionQueues;
@@ -55,6 +56,7 @@ final class SessionExchange {
 
     private final AtomicReference<SessionChannel> route;
     private final SessionRetry retry;
+    private final ContextLoader loader;
     private final Supplier<byte[]> request;
     private final Asker asker;
     private final OwnedFuture<?> outcome;
@@ -65,6 +67,7 @@ final class SessionExchange {
      * An exchange that was not begun.
      *
      * @param route where the session's requests go; a retry may change it
+     * @param loader what the retry policy and the later attempts see
      * @param request encoded anew for each attempt
      * @param mayBeApplied whether the request was made before
      * @param outcome the future that the asker completes
@@ -72,6 +75,7 @@ final class SessionExchange {
     SessionExchange(
             AtomicReference<SessionChannel> route,
             SessionRetry retry,
+            ContextLoader loader,
             Supplier<byte[]> request,
             boolean mayBeApplied,
             Asker asker,
@@ -79,6 +83,7 @@ final class SessionExchange {
         this.outcome = outcome;
         this.route = route;
         this.retry = retry;
+        this.loader = loader;
         this.request = request;
         this.mayBeApplied = mayBeApplied;
         this.asker = asker;
@@ -103,7 +108,7 @@ final class SessionExchange {
             if (failure == null) {
                 onAnswered(bytes);
             } else {
-                onFailed(causeOf(failure));
+                loader.run(() -> onFailed(causeOf(failure)));
             }
         });
     }
@@ -153,7 +158,7 @@ final class SessionExchange {
             asker.onGivenUp(failure, mayBeApplied);
             return;
         }
-        var unused = again.get().whenComplete((next, noMore) -> onNext(current, next, failure));
+        var unused = again.get().whenComplete((next, noMore) -> loader.run(() -> onNext(current, next, failure)));
     }
 
     private void onNext(SessionChannel current, @Nullable SessionChannel next, Throwable failure) {

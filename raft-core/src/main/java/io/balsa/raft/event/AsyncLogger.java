@@ -1,5 +1,6 @@
 package io.balsa.raft.event;
 
+import io.balsa.raft.async.ContextLoader;
 import java.time.Duration;
 import java.util.List;
 
@@ -15,7 +16,7 @@ final class AsyncLogger implements EventLogger, RetryingLogger {
     AsyncLogger(EventLogger target, int capacity, EventLoggers.WhenFull whenFull) {
         this.target = target;
         this.whenFull = whenFull;
-        queue = new EventQueue("raft-events", target, capacity);
+        queue = new EventQueue("raft-events", target, capacity, ContextLoader.current());
         queue.start();
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.event;
 
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.cluster.NodeId;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,12 +24,13 @@ public final class EventEmitter implements AutoCloseable {
     private static final EventQueue[] NO_QUEUES = {};
 
     private final NodeId node;
+    private final ContextLoader loader = ContextLoader.current();
     private volatile EventQueue[] queues = NO_QUEUES; // replaced as a whole, under the lock
     private volatile boolean recordsSource; // true once any logger has asked for source lines
     private int number;
     private boolean closed;
 
-    /** Creates an emitter with no subscribers. */
+    /** Creates an emitter with no subscribers. They will see the caller's context class loader. */
     public EventEmitter(NodeId node) {
         this.node = node;
     }
@@ -108,7 +110,7 @@ public final class EventEmitter implements AutoCloseable {
             if (closed) {
                 throw new IllegalStateException("the event emitter is closed");
             }
-            EventQueue queue = new EventQueue("raft-" + node.value() + "-events-" + ++number, logger, capacity);
+            EventQueue queue = new EventQueue("raft-" + node.value() + "-events-" + ++number, logger, capacity, loader);
             recordsSource |= logger.wantsSource();
             queue.start();
             queues = Stream.concat(Arrays.stream(queues), Stream.of(queue)).toArray(EventQueue[]::new);

@@ -1,5 +1,6 @@
 package io.balsa.raft.event;
 
+import io.balsa.raft.async.ContextLoader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,11 +47,11 @@ final class EventQueue {
     private volatile boolean closing;
 
     /** Creates a queue whose daemon thread has the given name. */
-    EventQueue(String name, EventLogger target, int capacity) {
+    EventQueue(String name, EventLogger target, int capacity, ContextLoader loader) {
         this.target = target;
         this.capacity = capacity;
         this.level = target.level();
-        thread = new Thread(this::work, name);
+        thread = loader.giveTo(new Thread(this::work, name));
         thread.setDaemon(true);
     }
 

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime;
 
 import io.balsa.raft.ClusterView;
 import io.balsa.raft.LeadershipListener;
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Ready;
@@ -34,6 +35,7 @@ final class LeadershipNotifier implements Probe {
 
     private final NodeId self;
     private final boolean isWitness;
+    private final ContextLoader loader;
     private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
     private final Waiters<Void> delivered = new Waiters<>();
     private volatile long leadingTerm;
@@ -42,9 +44,10 @@ final class LeadershipNotifier implements Probe {
     private @Nullable ClusterView view; // guarded by this
 
     /** @param isWitness whether the node never reports a leadership, because it could do no leader's work */
-    LeadershipNotifier(NodeId self, boolean isWitness) {
+    LeadershipNotifier(NodeId self, boolean isWitness, ContextLoader loader) {
         this.self = self;
         this.isWitness = isWitness;
+        this.loader = loader;
     }
 
     LeadershipListener.Registration add(LeadershipListener listener, Executor executor) {
@@ -177,7 +180,7 @@ final class LeadershipNotifier implements Probe {
         private void deliver() {
             for (Runnable call = nextCall(); call != null; call = nextCall()) {
                 try {
-                    call.run();
+                    loader.run(call);
                 } catch (Throwable e) {
                     NodeLog.LOG.warn("node={} ignored the failure of a listener", self.value(), e);
                 }

@@ -9,6 +9,7 @@ import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.fixtures.RecordingSubscriber;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -287,7 +288,11 @@ class WatchPublisherTest {
         private final List<String> seen = new ArrayList<>();
         private final CompletableFuture<String> result = WatchSubscription.until(
                 new WatchSubscription.Source<>(
-                        channel, Codec.utf8()::decode, Runnable::run, WatchPublisherTest.this::after),
+                        channel,
+                        Codec.utf8()::decode,
+                        Runnable::run,
+                        WatchPublisherTest.this::after,
+                        ContextLoader.current()),
                 new byte[0],
                 (answer, future) -> {
                     seen.add(answer);

@@ -2,6 +2,7 @@ package io.balsa.raft.remote;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftSession;
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.client.ClientCore;
@@ -46,6 +47,7 @@ public final class RaftClient implements AutoCloseable {
 
     private static final long CLOSE_SECONDS = 5;
 
+    private final ContextLoader loader = ContextLoader.current();
     private final HttpEnvironment environment;
     private final ClientCore core;
     private final Optional<Executor> callbackExecutor;
@@ -59,7 +61,7 @@ public final class RaftClient implements AutoCloseable {
             admin.plaintext();
         }
         admin.cluster(settings.cluster()).timeout(builder.timeout);
-        callbackExecutor = builder.callbackExecutor;
+        callbackExecutor = builder.callbackExecutor.map(loader::on);
         environment = new HttpEnvironment(settings, builder.tls, builder.token, builder.permittedAddresses());
         core = new ClientCore(settings, environment);
     }
@@ -90,6 +92,10 @@ public final class RaftClient implements AutoCloseable {
     /** The seeds and the endpoints discovered so far. */
     public List<URI> endpoints() {
         return core.endpoints();
+    }
+
+    ContextLoader loader() {
+        return loader;
     }
 
     SessionQueues sessionQueues() {

@@ -11,6 +11,7 @@ import io.balsa.raft.ResultDroppedException;
 import io.balsa.raft.SessionChannel;
 import io.balsa.raft.SessionExpiredException;
 import io.balsa.raft.SessionRetry;
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.protocol.Item;
@@ -30,7 +31,8 @@ import java.util.concurrent.CompletableFuture;
  * many are pending), a {@link RequestRejectedException}, or a {@link NodeStoppedException} if the client is closed.
  * Cancelling a future stops the retries, but a command that was already sent may still be applied.
  */
-public final class RemoteGroup implements ServiceChannel {
+@SuppressWarnings("exports") // the superclass has no accessible member
+public final class RemoteGroup extends ContextLoader.Owner implements ServiceChannel {
 
     private final RaftClient client;
     private final ClientCore core;
@@ -38,6 +40,7 @@ public final class RemoteGroup implements ServiceChannel {
     private final Completion completion;
 
     RemoteGroup(RaftClient client, ClientCore core, int id, Completion completion) {
+        super(client.loader());
         this.client = client;
         this.core = core;
         this.id = id;
@@ -161,10 +164,20 @@ public final class RemoteGroup implements ServiceChannel {
      * or a restart. Each call finds the leader and appends at most once.
      */
     public SessionChannel sessions() {
-        return request -> {
+        return new Sessions();
+    }
+
+    private final class Sessions extends ContextLoader.Owner implements SessionChannel {
+
+        Sessions() {
+            super(client.loader());
+        }
+
+        @Override
+        public CompletableFuture<byte[]> propose(byte[] request) {
             client.sessionQueues().onRequest();
             return deliver(core.send(Item.session(id, request.clone()), completion.forCaller()));
-        };
+        }
     }
 
     /** A new, blocking admin client for the endpoints known now, with this client's credentials and timeout. */

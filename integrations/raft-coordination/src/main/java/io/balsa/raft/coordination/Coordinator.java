@@ -2,6 +2,7 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.runtime.request.NodeRequests;
 import io.balsa.raft.typed.ServiceChannel;
 import java.time.Duration;
@@ -506,11 +507,13 @@ public final class Coordinator implements AutoCloseable {
          * {@link ServiceChannel#awaitChange}, and must apply each proposal at most once.
          */
         public Coordinator build(ServiceChannel channel) {
-            return build(channel, SystemEnvironment.INSTANCE);
+            return build(channel, new SystemEnvironment(ContextLoader.current()));
         }
 
         Coordinator build(ServiceChannel channel, Environment environment) {
-            Executor callbacks = callbackExecutor == null ? environment.callbacks() : callbackExecutor;
+            Executor callbacks = callbackExecutor == null
+                    ? environment.callbacks()
+                    : ContextLoader.current().on(callbackExecutor);
             long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
             return new Coordinator(
                     new Connection(Objects.requireNonNull(channel, "channel"), environment, callbacks, timeoutNanos),

@@ -4,6 +4,7 @@ import io.balsa.raft.CommandValidator;
 import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -31,9 +32,45 @@ public record NodeParts(
         Storage storage,
         Transport transport,
         RaftConfig config,
-        Executor callbackExecutor,
+        UserThreads userThreads,
         EventEmitter events,
         Options options) {
+
+    /** Where the application's callbacks run, and the class loader that its code sees on any thread. */
+    public record UserThreads(Executor callbackExecutor, ContextLoader loader) {}
+
+    /** The parts of a node that the calling thread builds. */
+    public NodeParts(
+            String cluster,
+            NodeId self,
+            Membership initialMembership,
+            StateMachine stateMachine,
+            Storage storage,
+            Transport transport,
+            RaftConfig config,
+            Executor callbackExecutor,
+            EventEmitter events,
+            Options options) {
+        this(
+                cluster,
+                self,
+                initialMembership,
+                stateMachine,
+                storage,
+                transport,
+                config,
+                new UserThreads(callbackExecutor, ContextLoader.current()),
+                events,
+                options);
+    }
+
+    public Executor callbackExecutor() {
+        return userThreads.callbackExecutor;
+    }
+
+    public ContextLoader loader() {
+        return userThreads.loader;
+    }
 
     /**
      * Builder settings that are not part of {@link RaftConfig}.

@@ -1,6 +1,9 @@
 package io.balsa.raft.runtime.agent;
 
 import io.balsa.raft.IdleStrategy;
+import io.balsa.raft.async.ContextLoader;
+import io.balsa.raft.async.SharedThreads;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
@@ -9,17 +12,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives each agent a daemon thread of its own, which parks or spins while there is nothing to do. While it is parked, another
  * thread may be lent to the agent, see {@link Handle#runNow}. Threads are named {@code <prefix>-<agent>}.
+ *
+ * @param loader what the agents and the queries see, on any thread
  */
-public record ThreadScheduler(String prefix, IdleStrategy idleStrategy) implements AgentScheduler {
+public record ThreadScheduler(String prefix, IdleStrategy idleStrategy, ContextLoader loader)
+        implements AgentScheduler {
 
     private static final int SPINS = 20_000; // some ten microseconds up to a hundred
 
     private static final int MAX_LENT_CYCLES = 2;
     private static final long OUT_OF_MEMORY_PAUSE_NANOS = 100_000_000;
 
+    /** A scheduler with the caller's context class loader. */
+    public ThreadScheduler(String prefix, IdleStrategy idleStrategy) {
+        this(prefix, idleStrategy, ContextLoader.current());
+    }
+
     @Override
     public Handle start(Agent agent, FailureHandler onFailure) {
-        Runner runner = new Runner(agent, onFailure, idleStrategy == IdleStrategy.SPIN ? SPINS : 0);
+        Runner runner = new Runner(agent, onFailure, idleStrategy == IdleStrategy.SPIN ? SPINS : 0, loader);
         runner.thread.setName(prefix + "-" + agent.name());
         runner.thread.setDaemon(true);
         runner.thread.start();
@@ -31,11 +42,17 @@ public record ThreadScheduler(String prefix, IdleStrategy idleStrategy) implemen
         return true;
     }
 
+    @Override
+    public Optional<QueryThreads> queryThreads() {
+        return Optional.of(new QueryThreads(loader.on(SharedThreads.QUERIES), SharedThreads.QUERIES_PER_REPLICA));
+    }
+
     private static final class Runner implements Runnable, Handle {
 
         private final Agent agent;
         private final FailureHandler onFailure;
         private final int spins;
+        private final ContextLoader loader;
         private final Thread thread;
 
         // Allocated in advance, because they may have to run on a full heap.
@@ -49,12 +66,13 @@ public record ThreadScheduler(String prefix, IdleStrategy idleStrategy) implemen
         private long parkedUntilNanos; // guarded by turn, as is the next
         private @Nullable Throwable failure; // what the agent has thrown on a thread that was lent to it
 
-        Runner(Agent agent, FailureHandler onFailure, int spins) {
+        Runner(Agent agent, FailureHandler onFailure, int spins, ContextLoader loader) {
             this.agent = agent;
             this.onFailure = onFailure;
             this.spins = spins;
             this.stopAgent = agent::onStop;
-            this.thread = new Thread(this);
+            this.loader = loader;
+            this.thread = loader.giveTo(new Thread(this));
         }
 
         @Override
@@ -157,6 +175,7 @@ public record ThreadScheduler(String prefix, IdleStrategy idleStrategy) implemen
                 return;
             }
             boolean ownThreadIsWanted = true;
+            ClassLoader outer = loader.enter();
             try {
                 if (failure == null && !stopped) {
                     ownThreadIsWanted = runLent() || isDueWhileParked(agent.nanosToDeadline());
@@ -165,6 +184,7 @@ public record ThreadScheduler(String prefix, IdleStrategy idleStrategy) implemen
                 failure = thrown;
             } finally {
                 turn.unlock();
+                ContextLoader.leave(outer);
             }
             if (ownThreadIsWanted) {
                 LockSupport.unpark(thread);

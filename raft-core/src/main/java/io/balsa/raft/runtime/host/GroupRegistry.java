@@ -7,6 +7,7 @@ import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.async.SharedThreads;
 import io.balsa.raft.cluster.Membership;
@@ -149,11 +150,11 @@ final class GroupRegistry extends AbstractAgent {
 
     /**
      * A factory may also be slow, or wait for an earlier creation's future. Another thread then starts the batch. Called periodically,
-     * by a thread that must not block.
+     * by one of the host's threads, which must not block.
      */
     void startBatchBehindSlowFactory() {
         if (factoryThread != null && batch.isOverdue() && helping.compareAndSet(false, true)) {
-            SharedThreads.LISTENERS.execute(() -> {
+            ContextLoader.current().on(SharedThreads.LISTENERS).execute(() -> {
                 synchronized (factoryLock) {
                     if (factoryThread != null) {
                         startBatch();

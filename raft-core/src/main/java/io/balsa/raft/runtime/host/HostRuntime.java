@@ -9,6 +9,7 @@ import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -53,6 +54,7 @@ public final class HostRuntime implements RaftHost, CommandLimit, Durations.Sour
     /** An echo takes up to two beats, so they must be much more frequent than the election timeout. */
     private static final int BEATS_PER_TIMEOUT = 10;
 
+    private final ContextLoader loader = ContextLoader.current();
     private final HostParts parts;
     private final HostResources shared;
     private final GroupRegistry groups;
@@ -83,7 +85,7 @@ public final class HostRuntime implements RaftHost, CommandLimit, Durations.Sour
 
     @Override
     public void start() {
-        startup.run(this::open, this::close);
+        loader.run(() -> startup.run(this::open, this::close));
     }
 
     private void open() {
@@ -154,6 +156,10 @@ public final class HostRuntime implements RaftHost, CommandLimit, Durations.Sour
 
     @Override
     public void close() {
+        loader.run(this::end);
+    }
+
+    private void end() {
         boolean startEnded = startup.awaitBeforeClose(parts.config().closeTimeout());
         stopListeners();
         if (!startEnded) {
@@ -293,8 +299,12 @@ public final class HostRuntime implements RaftHost, CommandLimit, Durations.Sour
                     + (bootstraps ? " must be among the members" : " must not be among the seeds") + " of group "
                     + group);
         }
-        initial.members().values().forEach(member -> parts.transport().checkAddress(member.address()));
+        initial.members().values().forEach(member -> checkAddress(member.address()));
         return groups.add(group, initial, levels);
+    }
+
+    private void checkAddress(String address) {
+        loader.run(() -> parts.transport().checkAddress(address));
     }
 
     @Override
@@ -353,7 +363,7 @@ public final class HostRuntime implements RaftHost, CommandLimit, Durations.Sour
         if (oldId == newId) {
             throw new IllegalArgumentException("host " + oldId + " cannot replace itself");
         }
-        parts.transport().checkAddress(address);
+        checkAddress(address);
         shared.network().directory.checkCorrectable(successor);
         HostReplacement replacement = new HostReplacement(old, successor);
         Map<Integer, Supplier<CompletableFuture<?>>> steps = new TreeMap<>();
@@ -429,6 +439,6 @@ public final class HostRuntime implements RaftHost, CommandLimit, Durations.Sour
     public RaftHealth health() {
         return groups.refusal()
                 .map(stopped -> HealthCheck.stopped(String.valueOf(stopped.getMessage())))
-                .orElseGet(() -> HostHealth.of(shared, groups, upkeep));
+                .orElseGet(() -> loader.call(() -> HostHealth.of(shared, groups, upkeep)));
     }
 }

@@ -4,6 +4,7 @@ import io.balsa.raft.CommandValidator;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ProposalRefusedException.Reason;
 import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.async.ThreadLevels;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.runtime.agent.ByteBudget;
@@ -64,9 +65,11 @@ public final class CommandCheck {
         ThreadLevels.takeRequired();
         int outerLevel = ThreadLevels.set(ThreadLevels.NONE); // a callback may propose on an apply thread
         int outerLibraryLevel = ThreadLevels.setLibrary(libraryLevel.getAsInt());
+        ClassLoader outerLoader = parts.loader().enter();
         try {
             return refusalOf(proposal.kind(), proposal.command());
         } finally {
+            ContextLoader.leave(outerLoader);
             ThreadLevels.setLibrary(outerLibraryLevel);
             ThreadLevels.set(outerLevel);
             proposal.needLevel(ThreadLevels.takeRequired());
@@ -136,6 +139,7 @@ public final class CommandCheck {
         }
         int offset = proposal.kind() == EntryKind.SESSION ? SessionRequest.COMMAND_AT : 0;
         int size = proposal.command().length - offset; // negative for the session requests that are not commands
+        ClassLoader outerLoader = parts.loader().enter();
         try {
             return timed != null
                     && size >= 0
@@ -144,6 +148,8 @@ public final class CommandCheck {
                             .asReadOnlyBuffer());
         } catch (Throwable e) { // no command may stop the leader
             return false;
+        } finally {
+            ContextLoader.leave(outerLoader);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.request;
 
 import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -10,6 +11,11 @@ public record Completer(Executor executor, Probe probe) {
 
     /** The default executor: the completing thread runs the callbacks. */
     public static final Executor DIRECT = Runnable::run;
+
+    public static Completer of(NodeParts parts, Probe probe) {
+        Executor callbacks = parts.callbackExecutor();
+        return new Completer(callbacks == DIRECT ? DIRECT : parts.loader().on(callbacks), probe);
+    }
 
     public <T> void complete(CompletableFuture<T> future, T value) {
         if (isDirect(future)) {

@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.request;
 
 import io.balsa.raft.SessionChannel;
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.async.LocalChannel;
 import io.balsa.raft.runtime.agent.Oversize;
 import io.balsa.raft.session.SessionRequest;
@@ -12,7 +13,8 @@ public final class NodeSessionChannel extends LocalChannel implements SessionCha
 
     private final Function<byte[], CompletableFuture<byte[]>> submit;
 
-    public NodeSessionChannel(Function<byte[], CompletableFuture<byte[]>> submit) {
+    public NodeSessionChannel(ContextLoader loader, Function<byte[], CompletableFuture<byte[]>> submit) {
+        super(loader);
         this.submit = submit;
     }
 

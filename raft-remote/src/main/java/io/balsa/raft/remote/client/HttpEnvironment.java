@@ -1,7 +1,9 @@
 package io.balsa.raft.remote.client;
 
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.remote.io.HeapBufferPool;
+import io.balsa.raft.remote.io.JettyThreads;
 import io.balsa.raft.remote.io.OutOfMemoryLog;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
@@ -57,6 +59,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     private static final int MAX_ERROR_BYTES = 4096;
     private static final int MAX_RESOURCES = 256;
 
+    private final ContextLoader loader = ContextLoader.current();
     private final HttpClient http = new HttpClient(new HttpClientTransportOverHTTP(new DirectConnector()));
     private final Map<String, Resource> resources = new ConcurrentHashMap<>();
     private final OutOfMemoryLog outOfMemory = new OutOfMemoryLog();
@@ -82,8 +85,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         requestNanos = settings.timeoutNanos();
         executor = new ScheduledThreadPoolExecutor(1, this::newThread, new ThreadPoolExecutor.DiscardPolicy());
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        QueuedThreadPool threads = new QueuedThreadPool(16, 2);
-        threads.setName("raft-client-io");
+        QueuedThreadPool threads = new JettyThreads("raft-client-io", 16);
         threads.setDaemon(true);
         http.setExecutor(threads);
         http.setByteBufferPool(new HeapBufferPool());
@@ -103,14 +105,14 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     }
 
     private Thread newThread(Runnable task) {
-        Thread created = new Thread(task, "raft-client");
+        Thread created = loader.giveTo(new Thread(task, "raft-client"));
         created.setDaemon(true);
         thread = created;
         return created;
     }
 
     private Thread newCallbackThread(Runnable task) {
-        Thread created = new Thread(task, "raft-client-callbacks");
+        Thread created = loader.giveTo(new Thread(task, "raft-client-callbacks"));
         created.setDaemon(true);
         callbackThread = created;
         return created;
@@ -131,7 +133,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     public void runHere(Runnable task) {
         borrowedThread.set(Thread.currentThread());
         try {
-            task.run();
+            loader.run(task);
         } finally {
             borrowedThread.compareAndSet(Thread.currentThread(), null); // the next task may have begun
         }

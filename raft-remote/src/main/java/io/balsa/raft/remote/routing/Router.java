@@ -2,6 +2,7 @@ package io.balsa.raft.remote.routing;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.remote.http.AccessControl;
 import io.balsa.raft.remote.http.Caller;
 import io.balsa.raft.remote.http.Exchange;
@@ -52,13 +53,14 @@ public final class Router implements HttpHandler {
 
     private record Entry(Route route, Semaphore slots, Semaphore bodyBytes, LongAdder overloads) {}
 
+    private final ContextLoader loader = ContextLoader.current();
     private final List<Entry> entries;
     private final AccessControl access;
     private final Semaphore discardSlots;
     private final OutOfMemoryLog outOfMemory = new OutOfMemoryLog();
     private final LargeUploads largeUploads = new LargeUploads(System::nanoTime);
 
-    /** A router in which the first matching route wins. */
+    /** A router in which the first matching route wins. Its handlers and its access control see the caller's context class loader. */
     public Router(List<Route> routes, AccessControl access, Limits limits) {
         Semaphore bodyBytes = new Semaphore(limits.maxBufferedBytes());
         Semaphore watchBytes = new Semaphore(limits.maxBufferedBytes()); // waiting requests must not lock out commands
@@ -82,6 +84,7 @@ public final class Router implements HttpHandler {
     /** Serves one request, and blocks until the response is sent. After an exception, abort the connection. */
     public void serve(Exchange exchange) throws IOException {
         List<Runnable> releases = new ArrayList<>(2);
+        ClassLoader outer = loader.enter();
         try {
             Response response = respond(exchange, releases).with("X-Content-Type-Options", "nosniff");
             (access.needsNewHandshake(exchange) ? response.with("Connection", "close") : response).sendTo(exchange);
@@ -89,6 +92,7 @@ public final class Router implements HttpHandler {
             outOfMemory.report(e);
             throw e;
         } finally {
+            ContextLoader.leave(outer);
             releases.forEach(Runnable::run);
         }
     }

@@ -2,6 +2,7 @@ package io.balsa.raft.remote.server;
 
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.io.HeapBufferPool;
+import io.balsa.raft.remote.io.JettyThreads;
 import io.balsa.raft.remote.io.StagingEndPoint;
 import io.balsa.raft.remote.protocol.WatchBatch;
 import io.balsa.raft.remote.routing.Router;
@@ -73,8 +74,7 @@ public final class JettyListener implements AutoCloseable {
             Router router,
             int maxConnections) {
         this.tls = tls;
-        QueuedThreadPool threads = new QueuedThreadPool(Math.min(maxRequests, maxConnections) + SPARE_THREADS, 2);
-        threads.setName(name);
+        QueuedThreadPool threads = new JettyThreads(name, Math.min(maxRequests, maxConnections) + SPARE_THREADS);
         threads.setStopTimeout(1000);
         server = new Server(threads, null, new HeapBufferPool());
         http.setSendServerVersion(false);

@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.feature.watch;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.async.SharedThreads;
 import io.balsa.raft.runtime.request.WrappedCalls;
 import java.time.Duration;
@@ -91,7 +92,9 @@ record WrappedWatches(RaftNode wrapper, Watchable node) implements Watchable {
                 if (change.isEmpty()) {
                     complete(change);
                 } else { // the wrapper may block, which the apply thread must not
-                    SharedThreads.WATCHES.execute(() -> take(() -> WrappedCalls.direct(this::read), this::finish));
+                    ContextLoader.of(target.node)
+                            .on(SharedThreads.WATCHES)
+                            .execute(() -> take(() -> WrappedCalls.direct(this::read), this::finish));
                 }
             });
         }

@@ -1,0 +1,22 @@
+package io.balsa.raft.remote.io;
+
+import io.balsa.raft.async.ContextLoader;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+
+/** A pool whose threads have the context class loader of its creator. Jetty would give them the loader of its own classes. */
+public final class JettyThreads extends QueuedThreadPool {
+
+    private static final int MIN_THREADS = 2;
+
+    private final ContextLoader loader = ContextLoader.current();
+
+    public JettyThreads(String name, int maxThreads) {
+        super(maxThreads, MIN_THREADS);
+        setName(name);
+    }
+
+    @Override
+    public Thread newThread(Runnable work) {
+        return loader.giveTo(super.newThread(work));
+    }
+}
