@@ -18,9 +18,9 @@ import io.balsa.raft.RaftSession;
 import io.balsa.raft.SessionRetry;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.runtime.door.Diagnosis;
+import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.request.ApplyFailure;
-import io.balsa.raft.runtime.request.Diagnosable;
-import io.balsa.raft.runtime.request.WrappedCalls;
 import io.balsa.raft.runtime.state.UndoOffer;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionRequest;
@@ -373,8 +373,8 @@ class FailedCommandsTest {
         return retry;
     }
 
-    private Diagnosable facts(long id) {
-        return WrappedCalls.unwrap(cluster.server(id).node, Diagnosable.class).orElseThrow();
+    private Diagnosis facts(long id) {
+        return NodeDoor.of(cluster.server(id).node).diagnosis().orElseThrow();
     }
 
     private ApplyFailure fatal() {

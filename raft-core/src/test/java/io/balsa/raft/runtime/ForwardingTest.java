@@ -23,6 +23,7 @@ import io.balsa.raft.message.ForwardedResult;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.storage.EntryKind;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -142,12 +143,12 @@ class ForwardingTest {
         cluster.loses = message -> message instanceof AppendEntries;
         var unused = cluster.propose(follower, "x");
         cluster.advance(attempt);
-        assertThat(node.onlyAwaitsLeader(attempt.toNanos())).isTrue();
+        assertThat(NodeDoor.of(node).onlyAwaitsLeader(attempt.toNanos())).isTrue();
 
         cluster.loses = message -> true;
         cluster.advance(attempt.dividedBy(2));
 
-        assertThat(node.onlyAwaitsLeader(attempt.toNanos())).isFalse();
+        assertThat(NodeDoor.of(node).onlyAwaitsLeader(attempt.toNanos())).isFalse();
     }
 
     @Test
@@ -160,7 +161,7 @@ class ForwardingTest {
 
         cluster.advance(attempt);
 
-        assertThat(cluster.server(follower).node.onlyAwaitsLeader(attempt.toNanos()))
+        assertThat(NodeDoor.of(cluster.server(follower).node).onlyAwaitsLeader(attempt.toNanos()))
                 .isTrue();
     }
 
@@ -173,7 +174,7 @@ class ForwardingTest {
 
         cluster.advance(attempt);
 
-        assertThat(cluster.server(follower).node.onlyAwaitsLeader(attempt.toNanos()))
+        assertThat(NodeDoor.of(cluster.server(follower).node).onlyAwaitsLeader(attempt.toNanos()))
                 .isFalse();
     }
 

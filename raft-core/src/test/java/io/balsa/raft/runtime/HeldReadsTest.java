@@ -12,6 +12,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.message.ForwardedResult;
 import io.balsa.raft.message.ReadReply;
 import io.balsa.raft.message.RequestVote;
+import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.transport.Frame;
 import java.time.Duration;
@@ -47,7 +48,9 @@ final class HeldReadsTest {
                 node.read(ReadPolicy.LINEARIZABLE, () -> 1),
                 node.read(ReadPolicy.LEASE, () -> 1),
                 node.barrier(),
-                node.awaitDigestChange(Optional.of(query -> query), new byte[1], Watch.digest(new byte[0]), MOMENT));
+                NodeDoor.of(node)
+                        .awaitDigestChange(
+                                Optional.of(query -> query), new byte[1], Watch.digest(new byte[0]), MOMENT));
         cluster.advance(MOMENT);
         assertThat(reads).noneMatch(CompletableFuture::isDone);
 

@@ -24,9 +24,9 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.ForwardedProposal;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.Patience;
-import io.balsa.raft.runtime.request.RemoteIntake;
 import io.balsa.raft.session.SessionRequest;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -181,7 +181,7 @@ class OverloadTest {
 
         try (DeferredWakeups wakeups = new DeferredWakeups()) {
             SteppedNode.assertRefused(
-                    RemoteIntake.propose(wrapper, request, new Patience(0, 0), wakeups), Reason.OVERLOADED);
+                    NodeDoor.of(wrapper).proposeRemote(request, new Patience(0, 0), wakeups), Reason.OVERLOADED);
         }
         assertThat(wrapper.sessions().propose(request)).isNotDone();
     }
@@ -405,7 +405,7 @@ class OverloadTest {
             propose(leader, 18);
             try (DeferredWakeups wakeups = new DeferredWakeups()) {
                 for (int i = 0; i < 40; i++) {
-                    remote.add(cluster.server(leader).node.proposeRemote(request, patience, wakeups));
+                    remote.add(NodeDoor.of(cluster.server(leader).node).proposeRemote(request, patience, wakeups));
                 }
             }
             run(1000, 0);
@@ -706,7 +706,7 @@ class OverloadTest {
 
     private static CompletableFuture<byte[]> proposeRemote(NodeRuntime node, byte[] request, long patienceNanos) {
         try (DeferredWakeups wakeups = new DeferredWakeups()) {
-            return node.proposeRemote(request, new Patience(patienceNanos, 0), wakeups);
+            return NodeDoor.of(node).proposeRemote(request, new Patience(patienceNanos, 0), wakeups);
         }
     }
 }

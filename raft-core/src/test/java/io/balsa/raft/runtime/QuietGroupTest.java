@@ -10,8 +10,8 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.ReadRequest;
+import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.feature.watch.Watch;
-import io.balsa.raft.runtime.feature.watch.Watchable;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -134,7 +134,7 @@ final class QuietGroupTest {
     /** Starts a watch whose result has one byte per applied command. */
     private CompletableFuture<Optional<byte[]>> watchOnFollower() {
         QueryHandler count = query -> new byte[cluster.applied(follower).size()];
-        CompletableFuture<Optional<byte[]>> watch = ((Watchable) cluster.node(follower))
+        CompletableFuture<Optional<byte[]>> watch = NodeDoor.of(cluster.node(follower))
                 .awaitDigestChange(Optional.of(count), new byte[0], Watch.digest(new byte[0]), Duration.ofHours(1));
         cluster.settle();
         assertThat(watch).isNotDone();

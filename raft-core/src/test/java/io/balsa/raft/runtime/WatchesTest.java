@@ -20,8 +20,8 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.feature.watch.Watch;
-import io.balsa.raft.runtime.feature.watch.Watchable;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.io.IOException;
@@ -188,7 +188,7 @@ class WatchesTest {
     @Test
     @DisplayName("keeps equal queries of different handlers apart")
     void handlers() throws Exception {
-        Watchable node = (Watchable) single();
+        NodeDoor node = NodeDoor.of(single());
         QueryHandler other = query -> bytes("other");
         byte[] known = Watch.digest(bytes("0"));
 

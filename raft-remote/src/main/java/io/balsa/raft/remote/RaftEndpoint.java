@@ -33,8 +33,8 @@ import io.balsa.raft.remote.server.LeaderRedirect;
 import io.balsa.raft.remote.server.LiveApi;
 import io.balsa.raft.remote.server.WatchDispatcher;
 import io.balsa.raft.remote.server.WatchRoute;
-import io.balsa.raft.runtime.request.WrappedCalls;
-import io.balsa.raft.runtime.telemetry.CommandLimit;
+import io.balsa.raft.runtime.door.NodeDoor;
+import io.balsa.raft.runtime.door.Profile;
 import io.balsa.raft.transport.http.HttpTransport;
 import io.balsa.raft.transport.http.LinkStatus;
 import io.balsa.raft.transport.http.Tls;
@@ -98,13 +98,13 @@ public final class RaftEndpoint implements AutoCloseable {
     /** A builder for an endpoint that serves this node as group 0. */
     public static Builder builder(RaftNode node) {
         return new Builder(
-                Groups.of(Objects.requireNonNull(node, "node")), WrappedCalls.unwrap(node, CommandLimit.class));
+                Groups.of(Objects.requireNonNull(node, "node")),
+                NodeDoor.of(node).profile());
     }
 
     /** A builder for an endpoint that serves all groups of this host, including those created later. */
     public static Builder builder(RaftHost host) {
-        Builder builder = new Builder(
-                new HostGroups(Objects.requireNonNull(host, "host")), WrappedCalls.unwrap(host, CommandLimit.class));
+        Builder builder = new Builder(new HostGroups(Objects.requireNonNull(host, "host")), Profile.of(host));
         builder.host = Optional.of(host);
         return builder;
     }
@@ -170,11 +170,11 @@ public final class RaftEndpoint implements AutoCloseable {
             this(groups, Optional.empty());
         }
 
-        private Builder(Groups groups, Optional<CommandLimit> limit) {
+        private Builder(Groups groups, Optional<Profile> limit) {
             JacksonAnnotations.reportIfTooOld();
             this.groups = groups;
-            maxCommandBytes = limit.map(CommandLimit::maxCommandBytes).orElse(0);
-            maxQueueDelay = limit.map(CommandLimit::maxQueueDelay).orElse(Duration.ZERO);
+            maxCommandBytes = limit.map(Profile::maxCommandBytes).orElse(0);
+            maxQueueDelay = limit.map(Profile::maxQueueDelay).orElse(Duration.ZERO);
         }
 
         /** The {@code host:port} to bind. The default is a free port on 127.0.0.1. */

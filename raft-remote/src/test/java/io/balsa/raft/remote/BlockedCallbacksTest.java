@@ -6,8 +6,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.fixtures.Ports;
-import io.balsa.raft.runtime.request.NodeRequests;
-import io.balsa.raft.runtime.request.RemoteIntake;
+import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.request.WrappedCalls;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.ServiceChannel;
@@ -79,8 +78,7 @@ class BlockedCallbacksTest {
         for (RaftNode node : nodes) {
             Awaitility.await()
                     .ignoreExceptions()
-                    .until(() ->
-                            NodeRequests.of(node).propose(new byte[8]).get().index() > 0);
+                    .until(() -> NodeDoor.of(node).propose(new byte[8]).get().index() > 0);
         }
 
         assertThat(ofApplication).isNotDone();
@@ -91,9 +89,7 @@ class BlockedCallbacksTest {
         RaftNode node = resources.own(Account.startAlone(directory));
         Set<String> called = ConcurrentHashMap.newKeySet();
         RaftNode wrapper = (RaftNode) Proxy.newProxyInstance(
-                RaftNode.class.getClassLoader(),
-                new Class<?>[] {RaftNode.class, RemoteIntake.class},
-                (proxy, method, arguments) -> {
+                RaftNode.class.getClassLoader(), node.getClass().getInterfaces(), (proxy, method, arguments) -> {
                     called.add(method.getName());
                     return method.invoke(node, arguments);
                 });
@@ -118,8 +114,7 @@ class BlockedCallbacksTest {
         ServiceChannel channel = wrap(ServiceChannel.class, group);
         WrappedCalls.direct(() -> channel.propose(new byte[8])).get();
         WrappedCalls.direct(() -> channel.read(ReadPolicy.LINEARIZABLE, TOTAL)).get();
-        assertThat(NodeRequests.of(wrapper).query(ReadPolicy.LOCAL, TOTAL).get())
-                .isNotEmpty();
+        assertThat(NodeDoor.of(wrapper).query(ReadPolicy.LOCAL, TOTAL).get()).isNotEmpty();
 
         assertThat(fillsQuota).isNotDone();
         assertThat(group.read(ReadPolicy.LOCAL, TOTAL)).isNotDone();

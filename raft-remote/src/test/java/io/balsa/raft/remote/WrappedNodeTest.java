@@ -11,15 +11,18 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.admin.json.StatusJson;
+import io.balsa.raft.runtime.door.NodeDoor;
+import io.balsa.raft.runtime.door.PollingOnlyException;
 import io.balsa.raft.runtime.feature.watch.Watch;
-import io.balsa.raft.runtime.feature.watch.Watchable;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -112,8 +115,7 @@ class WrappedNodeTest {
 
     @Test
     void aWrapperThatChangesQueriesIsPolledThoughBothAnswersAreEqual() {
-        Watchable tenant =
-                Watchable.of(wrapper(key -> "tenant/" + key, answer -> answer)).orElseThrow();
+        NodeDoor tenant = NodeDoor.of(wrapper(key -> "tenant/" + key, answer -> answer));
 
         var watch = tenant.awaitDigestChange(Optional.empty(), bytes("b"), Watch.digest(bytes("")), LONG);
 
@@ -122,7 +124,7 @@ class WrappedNodeTest {
 
     @Test
     void aCancelledWatchLeavesTheNode() {
-        Watchable watches = Watchable.of(wrapper(key -> key, answer -> answer)).orElseThrow();
+        NodeDoor watches = NodeDoor.of(wrapper(key -> key, answer -> answer));
         var watch = watches.awaitDigestChange(Optional.empty(), bytes("a"), Watch.digest(bytes("1")), LONG);
         awaitWatches(1);
 
@@ -147,8 +149,42 @@ class WrappedNodeTest {
             throw new UnsupportedOperationException();
         });
 
-        assertThat(Watchable.of(stub)).isEmpty();
+        assertThat(NodeDoor.of(stub).holdsWatches()).isFalse();
         assertThat(StatusJson.applyFacts(stub)).isEmpty();
+        assertThat(NodeDoor.of(stub).profile()).isEmpty();
+        assertThat(NodeDoor.of(stub).onlyAwaitsLeader(1)).isFalse();
+        assertThat(NodeDoor.of(stub).awaitDigestChange(Optional.empty(), bytes("a"), Watch.digest(bytes("")), LONG))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(PollingOnlyException.class);
+    }
+
+    @Test
+    void theReportsComeFromTheNodeBehindNestedWrappers() {
+        RaftNode inner = wrapper(key -> key, answer -> answer);
+        NodeDoor door = NodeDoor.of(proxy((self, method, arguments) -> method.invoke(inner, arguments)));
+
+        assertThat(door.holdsWatches()).isTrue();
+        assertThat(door.profile()).isPresent().isEqualTo(NodeDoor.of(node).profile());
+        assertThat(door.stateMeter()).isPresent().isEqualTo(NodeDoor.of(node).stateMeter());
+        assertThat(door.diagnosis()).isPresent();
+    }
+
+    @Test
+    void aForwardingClassSeesTheRequestsAndKeepsEveryFeature() throws Exception {
+        List<String> calls = new CopyOnWriteArrayList<>();
+        RaftNode forwarding = new ForwardingNode(node, calls);
+        RemoteGroup group = connect(RaftEndpoint.builder(forwarding));
+        var watch = group.awaitChange(bytes("a"), bytes("1"), LONG);
+        awaitWatches(1);
+
+        group.propose(bytes("a=2")).get();
+
+        assertThat(text(watch.get())).isEqualTo("2");
+        assertThat(calls).contains("sessions", "query");
+        assertThat(NodeDoor.of(forwarding).profile())
+                .isPresent()
+                .isEqualTo(NodeDoor.of(node).profile());
     }
 
     /** Forwards every method, counts the reads, and changes the encoded queries and their answers. */

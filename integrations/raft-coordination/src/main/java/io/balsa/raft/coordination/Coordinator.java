@@ -3,7 +3,7 @@ package io.balsa.raft.coordination;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.async.ContextLoader;
-import io.balsa.raft.runtime.request.NodeRequests;
+import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.typed.ServiceChannel;
 import java.time.Duration;
 import java.util.List;
@@ -499,7 +499,7 @@ public final class Coordinator implements AutoCloseable {
          */
         public Coordinator build(RaftNode node) {
             Objects.requireNonNull(node, "node");
-            return build(new LocalChannel(NodeRequests.of(node)));
+            return build(new LocalChannel(NodeDoor.of(node)));
         }
 
         /**

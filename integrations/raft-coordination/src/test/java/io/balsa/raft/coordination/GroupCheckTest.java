@@ -14,7 +14,7 @@ import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.remote.http.AccessControl;
 import io.balsa.raft.remote.http.Right;
-import io.balsa.raft.runtime.request.NodeRequests;
+import io.balsa.raft.runtime.door.NodeDoor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -131,7 +131,7 @@ class GroupCheckTest {
 
     @Test
     void theRefusalOfQueriesKeepsItsReleasedText() {
-        assertThat(NodeRequests.NO_QUERY_HANDLER).isEqualTo("the state machine does not implement QueryHandler");
+        assertThat(NodeDoor.NO_QUERY_HANDLER).isEqualTo("the state machine does not implement QueryHandler");
     }
 
     @Test

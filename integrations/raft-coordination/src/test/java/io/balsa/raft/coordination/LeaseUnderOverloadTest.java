@@ -10,7 +10,7 @@ import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
-import io.balsa.raft.runtime.request.NodeRequests;
+import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.transport.http.HttpTransport;
 import io.balsa.raft.typed.ServiceChannel;
 import java.nio.ByteBuffer;
@@ -97,8 +97,8 @@ class LeaseUnderOverloadTest {
         }
         RaftNode leader = nodes.leader();
         RaftNode follower = nodes.get(leader.identity().node().value() % 3 + 1);
-        connect(Place.IN_LEADER, new LocalChannel(NodeRequests.of(leader)));
-        connect(Place.IN_FOLLOWER, new LocalChannel(NodeRequests.of(follower)));
+        connect(Place.IN_LEADER, new LocalChannel(NodeDoor.of(leader)));
+        connect(Place.IN_FOLLOWER, new LocalChannel(NodeDoor.of(follower)));
         connect(Place.REMOTE_AT_LEADER, remoteChannelTo(leader));
         connect(Place.REMOTE_AT_FOLLOWER, remoteChannelTo(follower));
     }

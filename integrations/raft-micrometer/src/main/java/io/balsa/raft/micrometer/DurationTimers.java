@@ -2,7 +2,8 @@ package io.balsa.raft.micrometer;
 
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.runtime.request.WrappedCalls;
+import io.balsa.raft.runtime.door.NodeDoor;
+import io.balsa.raft.runtime.door.Profile;
 import io.balsa.raft.runtime.telemetry.Durations;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -30,14 +31,11 @@ final class DurationTimers implements Durations.Listener {
     record Origin(String prefix, Optional<Durations> durations) {
 
         static Origin of(RaftNode node) {
-            return new Origin(
-                    "raft_", WrappedCalls.unwrap(node, Durations.Source.class).map(Durations.Source::durations));
+            return new Origin("raft_", NodeDoor.of(node).profile().map(Profile::durations));
         }
 
         static Origin of(RaftHost host) {
-            return new Origin(
-                    "raft_host_",
-                    WrappedCalls.unwrap(host, Durations.Source.class).map(Durations.Source::durations));
+            return new Origin("raft_host_", Profile.of(host).map(Profile::durations));
         }
     }
 

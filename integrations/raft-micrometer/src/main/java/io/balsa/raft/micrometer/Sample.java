@@ -10,9 +10,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.metrics.MetricVisitor;
 import io.balsa.raft.metrics.RaftMetrics;
-import io.balsa.raft.runtime.request.WrappedCalls;
-import io.balsa.raft.runtime.telemetry.Measured;
-import io.balsa.raft.runtime.telemetry.QueueGauges;
+import io.balsa.raft.runtime.door.NodeDoor;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -85,11 +83,12 @@ final class Sample implements MetricVisitor {
                 visitStateMachine(node, totals);
                 quarantined += isQuarantined(node) ? 1 : 0;
                 joining += isJoining(node) ? 1 : 0;
-                RaftMetrics.Queues queues = QueueGauges.of(node);
+                RaftMetrics.Queues queues = NodeDoor.of(node).queues();
                 lagNanos = Math.max(lagNanos, queues.applyLag().toNanos());
                 delayNanos = Math.max(delayNanos, queues.queueDelay().toNanos());
                 writeNanos = Math.max(writeNanos, queues.oldestWrite().toNanos());
-                differingIndex = differingIndex > 0 ? differingIndex : QueueGauges.firstDifferingIndexOf(node);
+                differingIndex =
+                        differingIndex > 0 ? differingIndex : NodeDoor.of(node).firstDifferingIndex();
             } catch (GroupException | NodeStoppedException e) {
                 // The group is not open, so it has no state.
             }
@@ -126,8 +125,7 @@ final class Sample implements MetricVisitor {
     }
 
     private static void visitStateMachine(RaftNode node, MetricVisitor visitor) {
-        WrappedCalls.unwrap(node, Measured.class)
-                .ifPresent(measured -> measured.stateMeter().accept(visitor));
+        NodeDoor.of(node).stateMeter().ifPresent(meter -> meter.accept(visitor));
     }
 
     private void problems(String name, String help, RaftHealth health) {

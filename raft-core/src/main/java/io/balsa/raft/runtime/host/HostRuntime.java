@@ -23,12 +23,11 @@ import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Startup;
+import io.balsa.raft.runtime.door.Profile;
 import io.balsa.raft.runtime.health.HealthCheck;
-import io.balsa.raft.runtime.telemetry.CommandLimit;
-import io.balsa.raft.runtime.telemetry.Durations;
+import io.balsa.raft.runtime.request.WrappedCalls;
 import io.balsa.raft.transport.TransportException;
 import io.balsa.raft.version.Release;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -49,7 +48,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link RaftHost}: owns the shared parts and their lifecycle. Each group is a {@code NodeRuntime}. */
-public final class HostRuntime implements RaftHost, CommandLimit, Durations.Source {
+public final class HostRuntime implements RaftHost {
 
     /** An echo takes up to two beats, so they must be much more frequent than the election timeout. */
     private static final int BEATS_PER_TIMEOUT = 10;
@@ -57,6 +56,7 @@ public final class HostRuntime implements RaftHost, CommandLimit, Durations.Sour
     private final ContextLoader loader = ContextLoader.current();
     private final HostParts parts;
     private final HostResources shared;
+    private final Profile profile;
     private final GroupRegistry groups;
     private final StorageUpkeep upkeep;
     private final LeaderBalancer balancer;
@@ -74,6 +74,10 @@ public final class HostRuntime implements RaftHost, CommandLimit, Durations.Sour
         this.parts = parts;
         identity = new NodeIdentity(parts.cluster(), parts.self(), 0);
         shared = HostResources.of(parts, seams);
+        profile = new Profile(
+                parts.config().maxCommandBytes(),
+                parts.config().maxQueueDelay(),
+                shared.totals().durations());
         groups = new GroupRegistry(shared);
         upkeep = new StorageUpkeep(shared, groups, this::onFailure);
         balancer = new LeaderBalancer(shared, groups);
@@ -390,23 +394,8 @@ public final class HostRuntime implements RaftHost, CommandLimit, Durations.Sour
 
     @Override
     public NodeIdentity identity() {
-        NodeRuntime.onIdentityOf(this);
+        WrappedCalls.onIdentity(profile);
         return identity;
-    }
-
-    @Override
-    public Duration maxQueueDelay() {
-        return parts.config().maxQueueDelay();
-    }
-
-    @Override
-    public int maxCommandBytes() {
-        return parts.config().maxCommandBytes();
-    }
-
-    @Override
-    public Durations durations() {
-        return shared.totals().durations();
     }
 
     @Override

@@ -1,10 +1,7 @@
 package io.balsa.raft.runtime.request;
 
-import io.balsa.raft.RaftHost;
-import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.NodeIdentity;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +16,7 @@ public final class WrappedCalls {
     private static final ThreadLocal<@Nullable WrappedCalls> CURRENT = new ThreadLocal<>();
 
     private final @Nullable Patience patience;
-    private List<Object> reached = List.of();
+    private @Nullable Object found;
     private byte @Nullable [] lastQuery;
     private int queries;
 
@@ -38,34 +35,24 @@ public final class WrappedCalls {
         return new WrappedCalls().run(call);
     }
 
-    /** Like {@link #direct}, and the session requests count as a remote client's: see {@link RemoteIntake#proposeRemote}. */
-    static <T> T remote(Patience patience, Supplier<T> call) {
+    /** Like {@link #direct}, and the session requests count as a remote client's. */
+    public static <T> T remote(Patience patience, Supplier<T> call) {
         return new WrappedCalls(patience).run(call);
     }
 
     /**
-     * An internal interface of the library's node, which is this one or the one to which it forwards {@link RaftNode#identity}. Use it to
-     * observe the node, and never for a request that a wrapper could see or change.
+     * Calls {@code identity()} on a wrapper, and returns what the node or host behind it has passed to {@link #onIdentity}.
      *
-     * @return empty for another implementation of {@code RaftNode}
+     * @return empty if the call has not reached one on this thread
      */
-    public static <T> Optional<T> unwrap(RaftNode node, Class<T> type) {
-        return reach(node::identity, type);
-    }
-
-    /** Like {@link #unwrap(RaftNode, Class)}, for a host. */
-    public static <T> Optional<T> unwrap(RaftHost host, Class<T> type) {
-        return reach(host::identity, type);
-    }
-
-    private static <T> Optional<T> reach(Supplier<NodeIdentity> identity, Class<T> type) {
+    public static <T> Optional<T> find(Supplier<NodeIdentity> identity, Class<T> type) {
         WrappedCalls call = new WrappedCalls();
         try {
             var unused = call.run(identity);
         } catch (RuntimeException e) { // a stub need not implement the method
             return Optional.empty();
         }
-        return call.reached.stream().filter(type::isInstance).map(type::cast).findFirst();
+        return Optional.ofNullable(call.found).filter(type::isInstance).map(type::cast);
     }
 
     /** Calls a wrapper, and keeps what the node behind it reports. */
@@ -96,11 +83,11 @@ public final class WrappedCalls {
         return call == null ? null : call.patience;
     }
 
-    /** Reports the node or host that was asked for its identity, with its parts that implement internal interfaces. */
-    public static void onIdentity(List<Object> asked) {
+    /** Reports the door of the node, or the profile of the host, that was asked for its identity. */
+    public static void onIdentity(Object door) {
         WrappedCalls call = CURRENT.get();
         if (call != null) {
-            call.reached = asked;
+            call.found = door;
         }
     }
 

@@ -28,12 +28,6 @@ public final class Durations {
         void onDuration(Kind kind, long nanos);
     }
 
-    /** A node or a host. */
-    public interface Source {
-        /** Returns the same instance at each call, on any thread. */
-        Durations durations();
-    }
-
     private volatile List<Listener> listeners = List.of();
 
     /** Creates an instance without listeners. */

@@ -9,8 +9,8 @@ import io.balsa.raft.remote.protocol.FollowUpItem;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.Reply.Status;
+import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.feature.watch.Watch;
-import io.balsa.raft.runtime.feature.watch.Watchable;
 import io.balsa.raft.session.SessionAnswer;
 import java.time.Duration;
 import java.util.List;
@@ -111,20 +111,18 @@ final class FollowUps {
         }
 
         private boolean watch(RaftNode node, SessionAnswer.Executed executed) {
-            Optional<Watchable> watchable = Watchable.of(node);
-            if (watchable.isEmpty() || !slots.tryAcquire()) {
+            NodeDoor door = NodeDoor.of(node);
+            if (!door.holdsWatches() || !slots.tryAcquire()) {
                 return false;
             }
             CompletableFuture<Optional<byte[]>> watch;
             try {
-                watch = watchable
-                        .get()
-                        .awaitDigestChangeFrom(
-                                executed.index(),
-                                queries.map(each -> new GroupHandler(each, command.group())),
-                                followUp.query(),
-                                Watch.digest(executed.result()),
-                                WAIT);
+                watch = door.awaitDigestChangeFrom(
+                        executed.index(),
+                        queries.map(each -> new GroupHandler(each, command.group())),
+                        followUp.query(),
+                        Watch.digest(executed.result()),
+                        WAIT);
             } catch (RuntimeException e) {
                 watch = CompletableFuture.failedFuture(e);
             }

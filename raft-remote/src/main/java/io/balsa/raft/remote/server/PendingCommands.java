@@ -4,9 +4,9 @@ import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.remote.protocol.LargeCommands;
+import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.Patience;
-import io.balsa.raft.runtime.request.RemoteIntake;
 import io.balsa.raft.session.SessionRequest;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -76,7 +76,8 @@ final class PendingCommands {
         // leader.
         if (status.leader().isEmpty()
                 || !(SessionRequest.decode(ByteBuffer.wrap(request)) instanceof SessionRequest.Command command)) {
-            var unused = RemoteIntake.propose(node, request, patience, wakeups).whenComplete(onOutcome);
+            var unused =
+                    NodeDoor.of(node).proposeRemote(request, patience, wakeups).whenComplete(onOutcome);
             return;
         }
         Key key = new Key(node, status.term(), command.session(), command.sequence());
@@ -86,7 +87,7 @@ final class PendingCommands {
             var unused = earlier.retry(maxRetries).whenComplete(onOutcome);
             return;
         }
-        Pending first = new Pending(command.command(), RemoteIntake.propose(node, request, patience, wakeups));
+        Pending first = new Pending(command.command(), NodeDoor.of(node).proposeRemote(request, patience, wakeups));
         pending.putIfAbsent(key, first);
         var unused = first.outcome.handle((result, failure) -> {
             pending.remove(key, first);

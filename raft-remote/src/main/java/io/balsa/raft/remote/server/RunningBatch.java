@@ -7,10 +7,9 @@ import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.LargeCommands;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.server.ReplyBudget.Use;
+import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.read.ReadSlots;
 import io.balsa.raft.runtime.request.Patience;
-import io.balsa.raft.runtime.request.RemoteIntake;
-import io.balsa.raft.runtime.request.WrappedCalls;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -268,9 +267,7 @@ public final class RunningBatch implements AutoCloseable {
 
     /** A long command stalls all nodes, and a backlog that all nodes share makes the followers unready. */
     private boolean onlyAwaitsLeader(RaftNode node) {
-        return WrappedCalls.unwrap(node, RemoteIntake.class)
-                .filter(intake -> intake.onlyAwaitsLeader(waitNanos))
-                .isPresent();
+        return NodeDoor.of(node).onlyAwaitsLeader(waitNanos);
     }
 
     private synchronized boolean isAnswered(int item) {

@@ -11,7 +11,8 @@ import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.Reply.Status;
 import io.balsa.raft.remote.protocol.WatchBatch;
-import io.balsa.raft.runtime.feature.watch.Watchable;
+import io.balsa.raft.runtime.door.NodeDoor;
+import io.balsa.raft.runtime.door.PollingOnlyException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -105,20 +106,18 @@ public final class WatchDispatcher implements AutoCloseable {
     }
 
     private void watch(RunningBatch running, int index, Item item, RaftNode node, WatchBatch.Condition condition) {
-        Optional<Watchable> watchable = Watchable.of(node);
-        if (watchable.isEmpty()) {
+        NodeDoor door = NodeDoor.of(node);
+        if (!door.holdsWatches()) {
             running.add(pollingOnly(index));
             return;
         }
         CompletableFuture<Optional<byte[]>> watch;
         try {
-            watch = watchable
-                    .get()
-                    .awaitDigestChange(
-                            queries.map(each -> new GroupHandler(each, item.group())),
-                            item.payload(),
-                            condition.digest(),
-                            Duration.ofMillis(condition.waitMillis()));
+            watch = door.awaitDigestChange(
+                    queries.map(each -> new GroupHandler(each, item.group())),
+                    item.payload(),
+                    condition.digest(),
+                    Duration.ofMillis(condition.waitMillis()));
         } catch (UnsupportedOperationException e) {
             watch = CompletableFuture.failedFuture(e);
         }
@@ -133,7 +132,7 @@ public final class WatchDispatcher implements AutoCloseable {
     }
 
     private Reply failed(int index, Throwable failure) {
-        if (failure instanceof Watchable.PollingOnlyException) {
+        if (failure instanceof PollingOnlyException) {
             return pollingOnly(index);
         }
         if (failure instanceof ProposalRefusedException refusal

@@ -14,8 +14,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.remote.RaftEndpoint;
-import io.balsa.raft.runtime.request.Diagnosable;
-import io.balsa.raft.runtime.request.WrappedCalls;
+import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.NioDisk;
@@ -194,8 +193,7 @@ final class JournalNode {
     private Object execute(String verb, List<String> arguments) {
         return switch (verb) {
             case "report" -> Report.of(node, termsLed.size(), leadershipCalls.get());
-            case "first-index" ->
-                WrappedCalls.unwrap(node, Diagnosable.class).orElseThrow().firstLogIndex();
+            case "first-index" -> NodeDoor.of(node).diagnosis().orElseThrow().firstLogIndex();
             case "sent-snapshot-bytes" -> sentSnapshotBytes.get();
             case "heap-bytes" -> heapBytes();
             case "cut" -> cutPeer.getAndSet(Long.parseLong(arguments.get(0)));

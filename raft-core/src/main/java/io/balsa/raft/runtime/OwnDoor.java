@@ -1,0 +1,97 @@
+package io.balsa.raft.runtime;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.QueryHandler;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.metrics.RaftMetrics;
+import io.balsa.raft.runtime.door.Diagnosis;
+import io.balsa.raft.runtime.door.NodeDoor;
+import io.balsa.raft.runtime.door.Profile;
+import io.balsa.raft.runtime.request.DeferredWakeups;
+import io.balsa.raft.runtime.request.Patience;
+import io.balsa.raft.runtime.telemetry.StateMeter;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The door of the library's own node. */
+record OwnDoor(NodeRequests direct, NodeReports reports) implements NodeDoor {
+
+    @Override
+    public CompletableFuture<Applied> propose(byte[] command) {
+        return direct.propose(command);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> proposeRemote(byte[] request, Patience patience, DeferredWakeups wakeups) {
+        return direct.proposeRemote(request, patience, wakeups);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> read(ReadPolicy policy, long minIndex, Supplier<T> query) {
+        return direct.read(policy, minIndex, query);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> query(ReadPolicy policy, byte[] query) {
+        return direct.query(policy, 0, query);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> query(ReadPolicy policy, long minIndex, byte[] query) {
+        return direct.query(policy, minIndex, query);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
+        return direct.awaitChange(query, known, maxWait);
+    }
+
+    @Override
+    public boolean holdsWatches() {
+        return true;
+    }
+
+    @Override
+    public CompletableFuture<Optional<byte[]>> awaitDigestChange(
+            Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait) {
+        return direct.awaitDigestChange(handler, query, knownDigest, maxWait);
+    }
+
+    @Override
+    public CompletableFuture<Optional<byte[]>> awaitDigestChangeFrom(
+            long index, Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait) {
+        return direct.awaitDigestChangeFrom(index, handler, query, knownDigest, maxWait);
+    }
+
+    @Override
+    public boolean onlyAwaitsLeader(long attemptNanos) {
+        return reports.onlyAwaitsLeader(attemptNanos);
+    }
+
+    @Override
+    public RaftMetrics.Queues queues() {
+        return reports.queues();
+    }
+
+    @Override
+    public long firstDifferingIndex() {
+        return reports.firstDifferingIndex();
+    }
+
+    @Override
+    public Optional<Profile> profile() {
+        return Optional.of(reports.profile());
+    }
+
+    @Override
+    public Optional<Diagnosis> diagnosis() {
+        return Optional.of(reports.diagnosis());
+    }
+
+    @Override
+    public Optional<StateMeter> stateMeter() {
+        return Optional.of(reports.stateMeter());
+    }
+}
