@@ -278,6 +278,7 @@ public final class ConsensusAgent extends AbstractAgent {
         if (number == steppedSync) {
             return 0;
         }
+        assert number > steppedSync : "syncs should be reported in order, but " + number + " follows " + steppedSync;
         steppedSync = number;
         dispatcher.step(new Input.Persisted(number));
         if (leads) {
@@ -287,6 +288,7 @@ public final class ConsensusAgent extends AbstractAgent {
     }
 
     private int routineCycle(List<Arrived> arrived, long nowNanos) {
+        assert leads || batching.isEmpty() : "a follower that holds proposals needs a full cycle to answer them";
         dispatcher.step(new Input.TimePassed(nowNanos));
         for (int i = 0; i < arrived.size(); i++) {
             gate.onRoutine(arrived.get(i).message);
@@ -334,6 +336,7 @@ public final class ConsensusAgent extends AbstractAgent {
      * to have stored.
      */
     private List<Arrived> stepDeferredAcknowledgements(List<Arrived> arrived) {
+        assert leads || !acknowledgementsCanWait : "only a leader may let acknowledgements wait";
         int count = 0;
         while (acknowledgementsCanWait && count < arrived.size() && isRoutine(arrived.get(count))) {
             dispatcher.step(new Input.Received(arrived.get(count++).message));
@@ -411,6 +414,9 @@ public final class ConsensusAgent extends AbstractAgent {
             }
             List<Proposal> alike = to - from == batch.size() ? batch : batch.subList(from, to);
             long number = requests.propose(alike);
+            assert alike.stream().allMatch(proposal -> proposal.allowsTerm(core.currentTerm()))
+                            || core.role() != RaftRole.LEADER
+                    : "proposals for another term than " + core.currentTerm() + " should have been refused";
             takenProposals = to == batch.size() ? List.of() : batch.subList(to, batch.size());
             dispatcher.step(new Input.Proposed(number, kind, commandsOf(alike)));
             batching.onAppended(batch.size(), core.lastIndex());

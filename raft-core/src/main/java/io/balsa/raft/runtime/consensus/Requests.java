@@ -216,6 +216,12 @@ public final class Requests {
 
     private void onAppended(Notice.Appended notice) {
         Proposed batch = takeProposed(notice.batch());
+        assert notice.count() > 0 && batch.from + notice.count() <= batch.proposals.size()
+                : notice + " should cover some of the " + batch.rest().size() + " proposals that await it";
+        assert appended.isEmpty()
+                        || appended.getLast().term() < notice.term()
+                        || appended.getLast().lastIndex() < notice.firstIndex()
+                : notice + " should follow the pending entries of its term";
         List<Proposal> taken = notice.count() == batch.proposals.size()
                 ? batch.proposals
                 : batch.proposals.subList(batch.from, batch.from + notice.count());

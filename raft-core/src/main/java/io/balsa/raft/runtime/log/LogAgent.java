@@ -104,6 +104,7 @@ public final class LogAgent extends AbstractAgent {
     /** Called by the consensus agent. The core bounds the unsynced bytes. */
     public void write(Ready ready) {
         List<EntryRun> runs = ready.entries();
+        assert isAscending(runs) : "the first run must have the lowest index, but the runs are " + runs;
         for (int i = 0; i < runs.size(); i++) {
             unsynced.add(runs.get(i).sizeBytes());
         }
@@ -116,6 +117,10 @@ public final class LogAgent extends AbstractAgent {
                 ready.messagesAfterSync(),
                 ready.mustSync()));
         wake();
+    }
+
+    private static boolean isAscending(List<EntryRun> runs) {
+        return runs.stream().allMatch(run -> run.firstIndex() >= runs.get(0).firstIndex());
     }
 
     /** Stores another initial membership ahead of later writes, if the store is still empty and supports that. */
@@ -133,10 +138,12 @@ public final class LogAgent extends AbstractAgent {
     /** Writes as much of what is queued as fits. */
     @Override
     public void prepare() {
+        assert written == null : "a duty cycle should have synced the batch that was prepared before";
         written = writeQueued();
     }
 
     private List<Write> writeQueued() {
+        assert !dirty : "the previous batch should be durable before the next one is written";
         List<Write> batch = writes.takeAll();
         taken = batch.size();
         if (!initialMemberships.isEmpty() || unstoredInitial != null) {
@@ -196,6 +203,8 @@ public final class LogAgent extends AbstractAgent {
 
     /** Defers a write. Its compaction frees space, so it runs now unless it reaches deferred entries. */
     private void defer(Write write) {
+        assert deferred.isEmpty() || deferred.get(deferred.size() - 1).number < write.number
+                : "write " + write.number + " should be deferred behind the earlier ones";
         deferred = deferred.isEmpty() ? new ArrayList<>() : deferred;
         deferred.add(write);
         long compactTo = write.snapshots.compactTo();
@@ -228,6 +237,7 @@ public final class LogAgent extends AbstractAgent {
 
     /** Returns the part that was written, and defers the rest. */
     private Write write(Write write) {
+        assert deferred.isEmpty() : "write " + write.number + " must not overtake the deferred ones";
         int runs = 0;
         try {
             if (write.hardState.isPresent()) {
@@ -264,6 +274,7 @@ public final class LogAgent extends AbstractAgent {
         long last = 0;
         for (int i = 0; i < batch.size(); i++) {
             Write write = batch.get(i);
+            assert write.isWhole() || i == batch.size() - 1 : "only the last write of a batch may be partial";
             if (write.isWhole()) {
                 if (write.snapshots.install().isPresent()) {
                     probe.onSnapshotInstalled(
@@ -288,6 +299,8 @@ public final class LogAgent extends AbstractAgent {
         }
         for (int i = batch.size() - 1; i >= 0; i--) {
             if (batch.get(i).mustSync) {
+                assert dirty && batch.get(i).isWhole()
+                        : "only a whole write that this cycle has synced may be reported";
                 consensus.accept(new Input.Persisted(batch.get(i).number));
                 return;
             }

@@ -120,6 +120,7 @@ final class LogWriter implements Closeable {
      * @throws DiskFullException if the disk is full; the log is unchanged
      */
     void append(EntryRun run, long hardStateVersion) throws IOException {
+        assert run.firstIndex() <= last.index() + 1 : run + " must follow or replace entries up to " + last;
         try {
             allocate(run, hardStateVersion);
         } catch (DiskFullException e) {
@@ -129,6 +130,8 @@ final class LogWriter implements Closeable {
             electionReserve.grow(file, position() + RecordHeader.recordBytes(run.sizeBytes()) + RecordHeader.BYTES);
             allocated = file.size();
         }
+        assert position() + RecordHeader.recordBytes(run.sizeBytes()) + RecordHeader.BYTES <= allocated
+                : "the segment should have space for " + run + " and for the record that ends it";
         long offset = end();
         index.addStaged(run, offset);
         RecordHeader header = new RecordHeader(
@@ -194,6 +197,8 @@ final class LogWriter implements Closeable {
      * @throws DiskFullException if the disk is too full for the segment and the record; the log is unchanged
      */
     private void continueInNextSegment(LogPosition previousEntry, long hardStateVersion) throws IOException {
+        assert last.index() == index.lastIndex()
+                : "the writer ends at " + last + ", so the index should too, not at " + index.lastIndex();
         sync();
         trimUnusedSpace();
         ensureCapacity(0); // a CLOSED record may have used the space kept for the CONTINUED record
@@ -213,6 +218,8 @@ final class LogWriter implements Closeable {
             Closing.after(e, next);
             throw e;
         }
+        assert synced == header.base()
+                : "the log should be durable up to the next segment at " + header.base() + ", not up to " + synced;
         file = next;
         base = header.base();
         writePosition = SegmentHeader.BYTES;
@@ -275,6 +282,10 @@ final class LogWriter implements Closeable {
     }
 
     private void stageHeader(RecordHeader header) throws IOException {
+        assert header.offset() == end() && header.chain() == chain
+                : header + " should continue the log, which ends at " + end();
+        assert header.offset() % RecordHeader.ALIGNMENT == 0 : header + " should be aligned";
+        assert header.synced() <= header.offset() : header + " can vouch only for earlier records";
         ByteBuffer encoded = header.encode(headerBytes, checksum);
         chain = RecordHeader.chainValueOf(encoded);
         stage(encoded, RecordHeader.BYTES);
@@ -301,6 +312,8 @@ final class LogWriter implements Closeable {
 
     private void write() throws IOException {
         long endOfStaged = position();
+        assert endOfStaged <= allocated
+                : "a write up to " + endOfStaged + " should stay within the " + allocated + " allocated bytes";
         hasUnsyncedWrites = true;
         file.writeAll(staging.flip(), writePosition);
         writePosition = endOfStaged;

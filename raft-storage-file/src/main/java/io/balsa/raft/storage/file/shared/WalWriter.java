@@ -91,9 +91,12 @@ final class WalWriter implements Closeable {
      * @throws StorageFullException if the disk is full; nothing was appended
      */
     synchronized WalRun append(WalLabel label, Optional<EntryRun> run) {
+        assert label.hasEntries() : "only the writer may append " + label;
         int length = run.isPresent() ? run.get().sizeBytes() : 0;
         context.latch().run(WRITE, () -> {
             allocate(label, run, length);
+            assert sizeNeededFor(length) <= allocated
+                    : "the segment should have space for " + label + ", its summary and its end";
             lastRunOffset = end.offset();
             if (run.isPresent()) {
                 stage(label, run.get().encoded(), run.get().checksum());
@@ -216,6 +219,8 @@ final class WalWriter implements Closeable {
         WalMark last = end;
         stage(WalLabel.of(WalLabel.END), ByteBuffer.allocate(0), 0);
         force();
+        assert staging.position() == 0 && synced >= WalMark.offsetOf(last.segment() + 1)
+                : "segment " + last.segment() + " should be durable before the next one is used";
         context.watch().check();
         context.watch().forget(SharedNames.segment(last.segment()));
         long unusedBytes = Math.max(0, allocated - last.position());
@@ -235,10 +240,15 @@ final class WalWriter implements Closeable {
     }
 
     private void stage(WalLabel label, ByteBuffer body, int checksum) throws IOException {
+        assert Thread.holdsLock(this) : "the caller must hold the writer's monitor";
         int length = body.remaining();
         if (WalHeader.recordBytes(length) > staging.remaining()) {
             flush();
         }
+        assert writePosition + staging.position() == end.position()
+                : "the next record should be staged for " + end + ", not for position "
+                        + (writePosition + staging.position());
+        assert end.position() % WalHeader.ALIGNMENT == 0 : end + " should be aligned";
         long version = Math.max(requiredCatalogVersion.get(), catalog.durableVersion());
         WalHeader header = new WalHeader(end, synced, version, length, checksum, label);
         ByteBuffer encoded = header.encode(headerBytes, headerChecksum);
@@ -283,6 +293,8 @@ final class WalWriter implements Closeable {
     }
 
     private void force() throws IOException {
+        assert Thread.holdsLock(this) : "the caller must hold the writer's monitor";
+        assert synced <= end.offset() : "the log ends at " + end + ", so it cannot be durable up to " + synced;
         flush();
         WalMark target = end;
         if (synced >= target.offset()) {
@@ -337,6 +349,8 @@ final class WalWriter implements Closeable {
 
     /** Removes a segment that lies before the durable start of the log. */
     void retire(WalSegments.Sealed segment) {
+        assert segment.number() < end.segment()
+                : "segment " + segment.number() + " should lie before the active one, " + end.segment();
         locked(() -> {
             segments.retire(segment.number());
             space.recycle(segment);
