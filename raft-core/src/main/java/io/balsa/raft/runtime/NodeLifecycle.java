@@ -25,7 +25,6 @@ import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Startup;
 import io.balsa.raft.runtime.consensus.LearnerLinks;
 import io.balsa.raft.runtime.health.AddressReport;
-import io.balsa.raft.runtime.state.NoApplication;
 import io.balsa.raft.runtime.telemetry.EventProbe;
 import io.balsa.raft.runtime.telemetry.FlightRecorderProbe;
 import io.balsa.raft.runtime.telemetry.Measured;
@@ -34,7 +33,6 @@ import io.balsa.raft.runtime.telemetry.StateMeter;
 import io.balsa.raft.runtime.telemetry.StoppedView;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.version.Release;
-import io.balsa.raft.witness.WitnessStores;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +69,7 @@ final class NodeLifecycle {
 
     private final NodeParts parts;
     private final Seams seams;
+    private final ReplicaKind kind;
     private final SupportedLevels levels;
     private final EventEmitter events;
     private final EventProbe eventProbe;
@@ -88,7 +87,14 @@ final class NodeLifecycle {
     private volatile boolean halted;
     private volatile @Nullable RunningNode running;
 
-    NodeLifecycle(NodeParts parts, Seams seams, SupportedLevels levels, Meter meter, LeadershipNotifier leadership) {
+    NodeLifecycle(
+            NodeParts parts,
+            Seams seams,
+            ReplicaKind kind,
+            SupportedLevels levels,
+            Meter meter,
+            LeadershipNotifier leadership) {
+        this.kind = kind;
         this.levels = levels;
         this.parts = parts;
         StateMeter own = isWitness() ? new StateMeter() : NO_STATE_METRICS;
@@ -132,12 +138,11 @@ final class NodeLifecycle {
     }
 
     private long drawStoreId() {
-        long random = seams.random().nextLong();
-        return isWitness() ? WitnessStores.ofWitness(random) : WitnessStores.ofFullReplica(random);
+        return kind.storeId(seams.random().nextLong());
     }
 
     boolean isWitness() {
-        return parts.stateMachine() instanceof NoApplication;
+        return kind == ReplicaKind.WITNESS;
     }
 
     private void open(Levels lowest) {
@@ -158,6 +163,7 @@ final class NodeLifecycle {
                         parts,
                         seams,
                         placement,
+                        kind,
                         new NodeIdentity(parts.cluster(), parts.self(), storeId),
                         levels,
                         lowest);
@@ -167,7 +173,7 @@ final class NodeLifecycle {
                 logStart(stored, node);
                 running = node;
                 node.run(seams.scheduler(), this::onFailure, this::onEnd);
-                node.replica.publishWitnessMetrics(stateMeter);
+                node.replica.features.publishWitnessMetrics(stateMeter);
                 stateMeter.open();
                 // Set only after run, because until then there may be no agent to answer requests.
                 state = State.RUNNING;
@@ -204,8 +210,12 @@ final class NodeLifecycle {
                         stored.last(),
                         placement.isShared() ? "the settings of its host" : parts.config(),
                         Release.name());
-        AddressReport.warnAtStart(parts, node.status(), node.replica.peers.move());
-        node.replica.commits.contradiction().ifPresent(problem -> parts.log().error("{}", problem.sentence()));
+        AddressReport.warnAtStart(parts, node.status(), node.replica.agents.peers.move());
+        node.replica
+                .state
+                .commits
+                .contradiction()
+                .ifPresent(problem -> parts.log().error("{}", problem.sentence()));
     }
 
     private void requireSupported(Levels lowest) {
@@ -324,7 +334,7 @@ final class NodeLifecycle {
         if (!parts.config().transferOnClose()) {
             return;
         }
-        Departure departure = node.replica.departure;
+        Departure departure = node.replica.features.departure;
         long deadlineNanos =
                 seams.clock().nanoTime() + parts.config().closeTimeout().toNanos() / 2;
         CompletableFuture<Void> own = departure.finishOwnCommands();
@@ -333,7 +343,7 @@ final class NodeLifecycle {
                     + 2 * parts.config().heartbeatInterval().toNanos();
             var unused = await(
                     "await the end of its election",
-                    CompletableFuture.anyOf(node.replica.leaders.await()),
+                    CompletableFuture.anyOf(node.replica.agents.leaders.await()),
                     votesNanos - deadlineNanos < 0 ? votesNanos : deadlineNanos);
         }
         RaftStatus now = node.status();
@@ -360,7 +370,7 @@ final class NodeLifecycle {
         if (!recorded.isDone() && seams.scheduler().runsInBackground()) {
             var unused = await(
                     "record the log time",
-                    CompletableFuture.anyOf(recorded, node.replica.departure.whenQuorumIsLost()),
+                    CompletableFuture.anyOf(recorded, node.replica.features.departure.whenQuorumIsLost()),
                     seams.clock().nanoTime() + logTimeWaitNanos(parts.config()));
         }
     }
@@ -390,7 +400,7 @@ final class NodeLifecycle {
         RunningNode node = running;
         return node == null || hasStopped()
                 ? CompletableFuture.completedFuture(null)
-                : step.apply(node.replica.departure);
+                : step.apply(node.replica.features.departure);
     }
 
     CompletableFuture<Void> terminated() {
@@ -447,7 +457,7 @@ final class NodeLifecycle {
 
     Optional<RaftHealth.Problem> contradiction() {
         RunningNode node = running;
-        return node == null ? Optional.empty() : node.replica.commits.contradiction();
+        return node == null ? Optional.empty() : node.replica.state.commits.contradiction();
     }
 
     /** Why the node has refused a request. If it runs now, its start has ended since the refusal. */
@@ -467,7 +477,7 @@ final class NodeLifecycle {
 
     NodeIdentity identity() {
         RunningNode node = running;
-        return node == null ? new NodeIdentity(parts.cluster(), parts.self(), 0) : node.replica.identity;
+        return node == null ? new NodeIdentity(parts.cluster(), parts.self(), 0) : node.replica.state.identity;
     }
 
     RaftStatus status() {

@@ -2,17 +2,8 @@ package io.balsa.raft.runtime;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.QueryHandler;
-import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SessionChannel;
-import io.balsa.raft.metrics.RaftMetrics;
-import io.balsa.raft.runtime.request.DeferredWakeups;
-import io.balsa.raft.runtime.request.Patience;
-import io.balsa.raft.runtime.telemetry.StateMeter;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.async.PollingWatch;
 import io.balsa.raft.async.SessionQueues;
@@ -21,42 +12,54 @@ import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.feature.watch.WatchedQuery;
-import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.runtime.read.EncodedQuery;
+import io.balsa.raft.runtime.request.Completion;
+import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.NodeSessionChannel;
+import io.balsa.raft.runtime.request.Patience;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.WrappedCalls;
 import io.balsa.raft.storage.EntryKind;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a caller's commands, queries and watches into requests for {@link Admission}, whose futures complete in one way. Thread-safe. */
-record NodeRequests(NodeParts parts, Clock clock, NodeLifecycle lifecycle, Admission admission, SessionQueues sessionQueues, Completion completion) {
+record NodeRequests(
+        NodeParts parts,
+        Clock clock,
+        NodeLifecycle lifecycle,
+        Admission admission,
+        SessionQueues sessionQueues,
+        Completion completion) {
 
     /** The same requests, which bypass the callback executor. */
     NodeRequests direct() {
         return new NodeRequests(parts, clock, lifecycle, admission, sessionQueues, Completion.DIRECT);
     }
 
-        CompletableFuture<Applied> propose(byte[] command) {
-            Objects.requireNonNull(command, "command");
-            return admission.submit(new Proposal(EntryKind.COMMAND, command.clone(), completion.forCaller()), null);
-        }
+    CompletableFuture<Applied> propose(byte[] command) {
+        Objects.requireNonNull(command, "command");
+        return admission.submit(new Proposal(EntryKind.COMMAND, command.clone(), completion.forCaller()), null);
+    }
 
-        SessionChannel sessions() {
-            return new NodeSessionChannel(parts.loader(), request -> {
-                sessionQueues.onRequest();
-                Patience patience = WrappedCalls.remotePatience();
-                Proposal proposal = patience != null
-                        ? remote(request, patience)
-                        : new Proposal(EntryKind.SESSION, request, completion.forCaller());
-                return map(admission.submit(proposal, null), Applied::result);
-            });
-        }
+    SessionChannel sessions() {
+        return new NodeSessionChannel(parts.loader(), request -> {
+            sessionQueues.onRequest();
+            Patience patience = WrappedCalls.remotePatience();
+            Proposal proposal = patience != null
+                    ? remote(request, patience)
+                    : new Proposal(EntryKind.SESSION, request, completion.forCaller());
+            return map(admission.submit(proposal, null), Applied::result);
+        });
+    }
 
-        CompletableFuture<byte[]> proposeRemote(byte[] request, Patience patience, DeferredWakeups wakeups) {
+    CompletableFuture<byte[]> proposeRemote(byte[] request, Patience patience, DeferredWakeups wakeups) {
         return map(admission.submit(remote(request, patience), wakeups), Applied::result);
     }
 
@@ -64,42 +67,46 @@ record NodeRequests(NodeParts parts, Clock clock, NodeLifecycle lifecycle, Admis
         return Proposal.remote(request, patience, clock.nanoTime());
     }
 
-        <T> CompletableFuture<T> read(ReadPolicy policy, long minIndex, Supplier<T> query) {
-            Objects.requireNonNull(policy, "policy");
-            Objects.requireNonNull(query, "query");
-            return submitRead(policy, minIndex, index -> query.get());
-        }
+    <T> CompletableFuture<T> read(ReadPolicy policy, long minIndex, Supplier<T> query) {
+        Objects.requireNonNull(policy, "policy");
+        Objects.requireNonNull(query, "query");
+        return submitRead(policy, minIndex, index -> query.get());
+    }
 
-        CompletableFuture<byte[]> query(ReadPolicy policy, long minIndex, byte[] query) {
-            byte[] copy = Objects.requireNonNull(query, "query").clone();
-            QueryHandler handler = queryHandler();
-            WrappedCalls.onQuery(query);
-            return submitRead(Objects.requireNonNull(policy, "policy"), minIndex, EncodedQuery.of(handler, copy));
-        }
+    CompletableFuture<byte[]> query(ReadPolicy policy, long minIndex, byte[] query) {
+        byte[] copy = Objects.requireNonNull(query, "query").clone();
+        QueryHandler handler = queryHandler();
+        WrappedCalls.onQuery(query);
+        return submitRead(Objects.requireNonNull(policy, "policy"), minIndex, EncodedQuery.of(handler, copy));
+    }
 
-        CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
-            WatchedQuery watched = new WatchedQuery(queryHandler(), query);
-            byte[] digest = Watch.digest(Objects.requireNonNull(known, "known"));
-            return watch(new Watch.Request<>(
-                    watched, digest, deadlineAfter(maxWait), byte[]::clone, known.clone(), completion.forCaller()));
-        }
+    CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
+        WatchedQuery watched = new WatchedQuery(queryHandler(), query);
+        byte[] digest = Watch.digest(Objects.requireNonNull(known, "known"));
+        return watch(new Watch.Request<>(
+                watched, digest, deadlineAfter(maxWait), byte[]::clone, known.clone(), completion.forCaller()));
+    }
 
-        <T> CompletableFuture<T> submitRead(ReadPolicy policy, long minIndex, LongFunction<T> query) {
-            return admission.read(policy, minIndex, query, completion);
-        }
-    
-    CompletableFuture<Optional<byte[]>> awaitDigestChange(Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait) {
+    <T> CompletableFuture<T> submitRead(ReadPolicy policy, long minIndex, LongFunction<T> query) {
+        return admission.read(policy, minIndex, query, completion);
+    }
+
+    CompletableFuture<Optional<byte[]>> awaitDigestChange(
+            Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait) {
         return watch(digestWatch(handler, query, knownDigest, maxWait));
     }
 
-    CompletableFuture<Optional<byte[]>> awaitDigestChangeFrom(long index, Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait) {
+    CompletableFuture<Optional<byte[]>> awaitDigestChangeFrom(
+            long index, Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait) {
         Watch.Request<Optional<byte[]>> request = digestWatch(handler, query, knownDigest, maxWait);
         return admission.watch(ReadPolicy.LOCAL, node -> node.watchFrom(index, request));
     }
 
-    private Watch.Request<Optional<byte[]>> digestWatch(Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait) {
+    private Watch.Request<Optional<byte[]>> digestWatch(
+            Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait) {
         WatchedQuery watched = new WatchedQuery(handler.orElseGet(this::queryHandler), query);
-        return new Watch.Request<>(watched, knownDigest, deadlineAfter(maxWait), Optional::of, Optional.empty(), completion);
+        return new Watch.Request<>(
+                watched, knownDigest, deadlineAfter(maxWait), Optional::of, Optional.empty(), completion);
     }
 
     private long deadlineAfter(Duration maxWait) {
@@ -118,9 +125,8 @@ record NodeRequests(NodeParts parts, Clock clock, NodeLifecycle lifecycle, Admis
             if (node == null || lifecycle.isWitness()) {
                 return query -> queryHandler().query(query);
             }
-            boolean timed = node.replica.replicated.time().isUsed();
-            throw new UnsupportedOperationException(
-                    NodeDoor.NO_QUERY_HANDLER + (timed ? "" : " (and is not timed)"));
+            boolean timed = node.replica.state.replicated.time().isUsed();
+            throw new UnsupportedOperationException(NodeDoor.NO_QUERY_HANDLER + (timed ? "" : " (and is not timed)"));
         }
         return handler;
     }
@@ -133,5 +139,4 @@ record NodeRequests(NodeParts parts, Clock clock, NodeLifecycle lifecycle, Admis
                 cause == null ? result.complete(mapping.apply(value)) : result.completeExceptionally(cause));
         return result;
     }
-
 }

@@ -17,32 +17,33 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
 
     @Override
     public CompletableFuture<SnapshotInfo> trigger() {
-        return runtime.lifecycle().ask(node -> node.replica.snapshotService.take(Optional.empty()));
+        return runtime.lifecycle().ask(node -> node.replica.agents.snapshotService.take(Optional.empty()));
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> covering(long index) {
         return runtime.lifecycle()
-                .ask(node -> new SnapshotCall(node.replica.snapshotService).covering(index, runtime::awaitApplied));
+                .ask(node ->
+                        new SnapshotCall(node.replica.agents.snapshotService).covering(index, runtime::awaitApplied));
     }
 
     @Override
     public Optional<SnapshotInfo> latest() {
-        return runtime.lifecycle().started().flatMap(node -> node.replica.snapshotService.latest());
+        return runtime.lifecycle().started().flatMap(node -> node.replica.agents.snapshotService.latest());
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> export(OutputStream out) {
         Objects.requireNonNull(out, "out");
         return warnIfShort(runtime.lifecycle()
-                .ask(node -> node.replica.snapshotService.export(new SnapshotExport.StreamTarget(out))));
+                .ask(node -> node.replica.agents.snapshotService.export(new SnapshotExport.StreamTarget(out))));
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> export(Path file) {
         Objects.requireNonNull(file, "file");
         return warnIfShort(runtime.lifecycle()
-                .ask(node -> node.replica.snapshotService.export(new SnapshotExport.FileTarget(file))));
+                .ask(node -> node.replica.agents.snapshotService.export(new SnapshotExport.FileTarget(file))));
     }
 
     @Override
@@ -52,7 +53,7 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
             return export(file); // which refuses, and says why
         }
         return warnIfShort(runtime.lifecycle()
-                .ask(node -> new SnapshotCall(node.replica.snapshotService).backup(covering(index), file)));
+                .ask(node -> new SnapshotCall(node.replica.agents.snapshotService).backup(covering(index), file)));
     }
 
     /**
@@ -80,6 +81,6 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
                 .everyBytes(everyBytes)
                 .trailingEntries(trailingEntries)
                 .build();
-        runtime.lifecycle().requireRunning().replica.snapshotService.thresholds(config);
+        runtime.lifecycle().requireRunning().replica.agents.snapshotService.thresholds(config);
     }
 }

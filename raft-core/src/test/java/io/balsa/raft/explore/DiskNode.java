@@ -57,7 +57,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * One process of a voter: the real core and identity rules, assembled as in {@code ReplicaAssembly}. Each event runs to its end, including
+ * One process of a voter: the real core and identity rules, assembled as in {@code StateAssembly}. Each event runs to its end, including
  * its syncs. Messages and stamps pass through the real codecs.
  */
 final class DiskNode {

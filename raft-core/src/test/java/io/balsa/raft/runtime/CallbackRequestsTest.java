@@ -113,7 +113,8 @@ class CallbackRequestsTest {
         var unused = appendsOf(1, () -> {
             node.close();
             Proposal late = new Proposal(SteppedNode.bytes("late"));
-            boolean reserved = running.replica.commandCheck.reserve(late, running.replica.budgets.pending());
+            boolean reserved =
+                    running.replica.agents.commandCheck.reserve(late, running.replica.agents.budgets.pending());
             running.replica.consensus.propose(late, null);
             answered.add(reserved && late.future().isDone());
         });

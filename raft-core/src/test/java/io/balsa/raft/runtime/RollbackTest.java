@@ -66,7 +66,13 @@ class RollbackTest {
         List.of(first, second, third).forEach(id -> restart(id, cluster.stores.get(id)));
         nameNodes();
         write(1, "upgraded");
-        assertThat(cluster.server(first).running().replica.history.stamper().levels())
+        assertThat(cluster.server(first)
+                        .running()
+                        .replica
+                        .state
+                        .history
+                        .stamper()
+                        .levels())
                 .contains(LEVEL_4.highest());
     }
 

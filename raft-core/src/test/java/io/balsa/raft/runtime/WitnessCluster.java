@@ -116,7 +116,7 @@ final class WitnessCluster implements AutoCloseable {
     }
 
     long firstLogIndex(long id) {
-        return stepped.server(id).running().replica.firstLogIndex();
+        return stepped.server(id).running().replica.agents.firstLogIndex();
     }
 
     List<Long> voters() {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which of the peers' messages the core may see. The core assumes that all peers share one history, and the filters protect
- * that assumption, also when peers lose their disks. {@code ReplicaAssembly} lists them, in this order:
+ * that assumption, also when peers lose their disks. {@code FeatureAssembly} lists them, in this order:
  *
  * <ol>
  *   <li>{@code SplitMonitor} notes the peers of other histories around a restored node, and takes the probes for a leader and their replies.

@@ -1,0 +1,401 @@
+package io.balsa.raft.runtime;
+
+import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.Readiness;
+import io.balsa.raft.message.NodeMessage;
+import io.balsa.raft.runtime.agent.Hosting;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Oversize;
+import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.Features;
+import io.balsa.raft.runtime.consensus.MessageGate;
+import io.balsa.raft.runtime.consensus.Peers;
+import io.balsa.raft.runtime.consensus.ProposalQueue;
+import io.balsa.raft.runtime.consensus.QuorumWatch;
+import io.balsa.raft.runtime.feature.divergence.DivergenceLog;
+import io.balsa.raft.runtime.feature.divergence.DivergenceMonitor;
+import io.balsa.raft.runtime.feature.forwarding.ForwardedIntake;
+import io.balsa.raft.runtime.feature.forwarding.Forwarder;
+import io.balsa.raft.runtime.feature.handover.Handover;
+import io.balsa.raft.runtime.feature.handover.PreferredLeader;
+import io.balsa.raft.runtime.feature.handover.SlowLeaderMonitor;
+import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
+import io.balsa.raft.runtime.feature.history.LevelTrials;
+import io.balsa.raft.runtime.feature.history.SplitMonitor;
+import io.balsa.raft.runtime.feature.quiescence.HostTurns;
+import io.balsa.raft.runtime.feature.quiescence.Quiescence;
+import io.balsa.raft.runtime.feature.removal.RemovalMonitor;
+import io.balsa.raft.runtime.feature.replacement.SnapshotDonor;
+import io.balsa.raft.runtime.feature.replacement.SnapshotFetcher;
+import io.balsa.raft.runtime.feature.selfmanaged.SelfManagement;
+import io.balsa.raft.runtime.feature.time.Timekeeper;
+import io.balsa.raft.runtime.feature.witness.FloorService;
+import io.balsa.raft.runtime.feature.witness.LogKeeper;
+import io.balsa.raft.runtime.state.Checkpoint;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.state.HashEpoch;
+import io.balsa.raft.runtime.telemetry.StateMeter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Builds a replica's features. This is the only class that knows all of them: {@link #plugIn} lists them. */
+final class FeatureAssembly {
+
+    // The features that take requests.
+    final GroupStateCoordinator groupState;
+    final RemovalMonitor removal;
+    final DivergenceMonitor divergence;
+    final Departure departure;
+
+    private final StateAssembly state;
+    private final AgentAssembly agents;
+    private final NodeParts parts;
+    private final Seams seams;
+    private final Placement placement;
+    private final ReplicaKind kind;
+    private final Runnable wakeConsensus;
+
+    // These are set once, before any agent runs.
+    private @Nullable LogKeeper logKeeper; // null except on a witness
+    private Optional<ProposalQueue> unforwarded = Optional.empty();
+    private BooleanSupplier split = () -> false;
+    /** Only a self-managed node reads join frames. */
+    private BiConsumer<NodeId, ByteBuffer> joinFrames = (from, payload) -> {};
+
+    FeatureAssembly(ReplicaAssembly replica, StateAssembly state, AgentAssembly agents) {
+        this.state = state;
+        this.agents = agents;
+        parts = replica.parts;
+        seams = replica.seams;
+        placement = replica.placement;
+        kind = replica.kind;
+        wakeConsensus = replica.wakeConsensus;
+        groupState = groupStateCoordinator();
+        removal = new RemovalMonitor(state.core, agents.sender, parts.config());
+        divergence = divergenceMonitor();
+        departure = departure();
+    }
+
+    /** Lists the features in the order in which they are called. {@link MessageGate} explains the order of the message filters. */
+    Features plugIn(Consumer<Input> stepUnobserved) {
+        Features features = new Features();
+        plugInSplitMonitor(features);
+        features.duties().add(groupState);
+        features.messageFilters().addAll(List.of(groupState, state.history.gate(), removal));
+        departure.forwarder().ifPresent(features.messageFilters()::add);
+        features.messageFilters().add(MessageGate.knownSenders(state.core));
+        features.proposalFilters().addAll(List.of(groupState, agents.pacer));
+        features.observers().add(state.history.gate());
+        departure.timekeeper().ifPresent(timekeeper -> plugInTime(features, timekeeper));
+        plugInForwarding(features);
+        SnapshotFetcher fetcher = snapshotFetcher();
+        SnapshotDonor donor = snapshotDonor();
+        features.duties()
+                .addAll(List.of(divergence, fetcher, donor, removal, agents.pacer, agents.lag, agents.readProbe));
+        features.messageFilters().addAll(List.of(divergence, fetcher, donor));
+        List<Duty> periodic = new ArrayList<>(List.of(divergence, fetcher, agents.pacer));
+        periodic.addAll(plugInHandover(features));
+        if (Oversize.threshold(parts.config()) != Oversize.NEVER) {
+            features.duties().add(agents.loader.oversizedSends());
+            periodic.add(agents.loader.oversizedSends());
+        }
+        if (placement instanceof Placement.Hosted hosted) {
+            plugInQuiescence(features, hosted.host(), List.copyOf(periodic), stepUnobserved);
+        }
+        if (!placement.isShared()) {
+            plugInWitness(features);
+        }
+        if (isSelfManaged()) {
+            plugInSelfManagement(features);
+        }
+        features.messageFilters().add(state.history.guard());
+        return features;
+    }
+
+    private void plugInSplitMonitor(Features features) {
+        Optional<Peers> configured = placement.isShared() ? Optional.empty() : Optional.of(agents.peers);
+        SplitMonitor monitor =
+                new SplitMonitor(state.core, state.groupLog, state.history.probes(), parts, configured, seams.clock());
+        features.duties().add(monitor);
+        features.messageFilters().add(monitor);
+        split = monitor::isSplit;
+    }
+
+    private List<Duty> plugInHandover(Features features) {
+        long timeoutNanos = parts.config().electionTimeout().toNanos();
+        long thresholdNanos = agents.watchdog.thresholdNanos();
+        long nowNanos = seams.clock().nanoTime();
+        Handover handover = new Handover(
+                state.core,
+                agents.condition,
+                agents.pacer,
+                divergence::isSelfOrTrusted,
+                timeoutNanos,
+                thresholdNanos,
+                nowNanos);
+        SlowLeaderMonitor slow =
+                new SlowLeaderMonitor(state.core, parts, agents.apply, agents.lag, agents.pacer, handover, nowNanos);
+        state.history.stamper().announce(() -> readiness(slow), slow::load);
+        state.history.stamper().announceRestores(() -> state.restorer.isPending() || agents.isRebuilding());
+        features.messageFilters().add(slow);
+        List<Duty> duties = List.of(slow, handover);
+        if (parts.config().transferToPreferred()) {
+            PreferredLeader preferred =
+                    new PreferredLeader(state.core, handover, agents.lag, parts.log(), timeoutNanos, nowNanos);
+            features.messageFilters().add(preferred);
+            duties = List.of(slow, preferred, handover);
+        }
+        features.duties().addAll(duties);
+        return duties;
+    }
+
+    private Timekeeper timekeeper() {
+        BooleanSupplier migrating = () -> groupState.isTryingMigration() || state.replicated.isChangingLevel();
+        long finishNanos = NodeLifecycle.logTimeWaitNanos(parts.config());
+        return new Timekeeper(
+                state.core,
+                finishNanos,
+                state.groupLog,
+                state.replicated.time(),
+                seams.clock(),
+                agents.pacer,
+                migrating,
+                wakeConsensus);
+    }
+
+    private static void plugInTime(Features features, Timekeeper timekeeper) {
+        features.duties().add(timekeeper);
+        features.proposalFilters().add(timekeeper);
+        features.proposalHooks().add(timekeeper);
+    }
+
+    private Departure departure() {
+        ForwardedIntake intake = new ForwardedIntake(
+                state.core,
+                parts.config(),
+                state.quarantine,
+                agents.commandCheck,
+                agents.diskSpace,
+                agents.budgets.pending(),
+                agents.sender,
+                () -> state.core.role() == RaftRole.LEADER ? agents.lag.isStuck() : agents.watchdog.isApplyStalled(),
+                wakeConsensus);
+        if (parts.config().forwardProposals()) {
+            unforwarded = Optional.of(new ProposalQueue(parts.config(), seams.clock(), agents.requests));
+        }
+        Optional<Forwarder> forwarder = unforwarded.map(queue -> new Forwarder(
+                state.core,
+                seams.random().nextLong(),
+                parts.config(),
+                seams.clock(),
+                agents.sender,
+                agents.apply,
+                agents.requests,
+                agents.peers,
+                leader -> Math.max(state.appendedLevel(), state.history.links().maxApplication(leader)),
+                agents.budgets.pending(),
+                queue));
+        boolean waitsForSuccessor = parts.config().transferOnClose() && !placement.isShared();
+        return new Departure(
+                intake,
+                forwarder,
+                waitsForSuccessor ? Optional.of(new QuorumWatch(state.core)) : Optional.empty(),
+                state.replicated.time().isUsed() ? Optional.of(timekeeper()) : Optional.empty(),
+                wakeConsensus);
+    }
+
+    /**
+     * Every node accepts forwarded proposals. A node forwards its own proposals only if {@code forwardProposals} is
+     * set.
+     */
+    private void plugInForwarding(Features features) {
+        features.duties().add(departure.intake());
+        features.messageFilters().add(departure.intake());
+        departure.forwarder().ifPresent(forwarder -> {
+            features.duties().add(forwarder);
+            features.observers().add(forwarder);
+            features.proposalFilters().add(forwarder);
+            agents.requests.offerRefusedTo(forwarder::reclaim);
+            // Held reads keep their slots, and must leave some to the local reads, which need no leader.
+            agents.requests.offerRefusedReadsTo(
+                    (number, batch) -> !agents.readSlots.isCrowded() && forwarder.reclaimReads(number, batch));
+        });
+        // After the forwarder, so that no proposal is forwarded twice.
+        features.proposalFilters().add(departure.intake());
+        departure.quorum().ifPresent(watch -> {
+            features.observers().add(watch);
+            features.messageFilters().add(watch);
+        });
+    }
+
+    private void plugInQuiescence(Features features, Hosting host, List<Duty> periodic, Consumer<Input> step) {
+        BooleanSupplier obsolete = removal::isObsolete;
+        BooleanSupplier leaseInUse = () -> agents.leadership.published() != null;
+        Quiescence quiescence = new Quiescence(state.core, host, parts.config(), obsolete, leaseInUse, periodic, step);
+        HostTurns turns = new HostTurns(state.core, host, agents.loader, obsolete, step);
+        features.duties().addAll(List.of(removal.inquiries(), turns, quiescence));
+        features.observers().add(quiescence);
+        // First in the list, so that the timers restart before a time entry is appended.
+        features.proposalHooks().add(0, quiescence);
+    }
+
+    private void plugInWitness(Features features) {
+        if (kind == ReplicaKind.WITNESS) {
+            long nowNanos = seams.clock().nanoTime();
+            LogKeeper keeper = new LogKeeper(
+                    state.core, parts, agents.sender, agents.condition, agents::startCompaction, nowNanos);
+            logKeeper = keeper;
+            features.duties().add(keeper);
+            features.messageFilters().add(keeper);
+        } else {
+            long timeoutNanos = parts.config().electionTimeout().toNanos();
+            features.messageFilters().add(new FloorService(state.core, agents.sender, timeoutNanos));
+        }
+    }
+
+    /** A witness has no state machine, so its own metrics use that meter. */
+    void publishWitnessMetrics(StateMeter stateMeter) {
+        if (logKeeper != null) {
+            stateMeter.publish(logKeeper::visit, 0);
+        }
+    }
+
+    private void plugInSelfManagement(Features features) {
+        SelfManagement management = new SelfManagement(
+                state.core,
+                parts,
+                seams,
+                state.groupLog,
+                state.history,
+                agents.peers,
+                agents.requests.admin(),
+                removal::isObsolete,
+                divergence::divergences);
+        // A learner that was removed during a partition learns of its removal only by asking.
+        features.duties().addAll(List.of(management, removal.inquiries()));
+        features.messageFilters().add(management);
+        joinFrames = (from, payload) -> {
+            management.onFrame(from, payload);
+            wakeConsensus.run();
+        };
+    }
+
+    boolean isSelfManaged() {
+        return parts.options().selfManaged().isPresent();
+    }
+
+    private GroupStateCoordinator groupStateCoordinator() {
+        LevelTrials trials = new LevelTrials(
+                state.core, parts.stateMachine(), agents.apply, agents.snapshots, agents.pacer, wakeConsensus);
+        return new GroupStateCoordinator(
+                state.core,
+                state.groupLog,
+                state.history,
+                agents.peers,
+                agents.apply,
+                agents.pacer,
+                trials,
+                parts.config(),
+                seams.clock());
+    }
+
+    private Readiness readiness(SlowLeaderMonitor slowLeader) {
+        Readiness own = agents.condition.asSuccessor();
+        if (own != Readiness.READY || state.core.role() == RaftRole.LEADER) {
+            return own;
+        }
+        Readiness placed = placement.readiness();
+        return placed == Readiness.READY && slowLeader.backsOff(seams.clock().nanoTime()) ? Readiness.DRAINING : placed;
+    }
+
+    private DivergenceMonitor divergenceMonitor() {
+        String engine = parts.stateMachine() instanceof DurableStateMachine durable ? durable.engineVersion() : "";
+        DivergenceLog divergenceLog = new DivergenceLog(state.identity, state.publisher, parts.stateMachine());
+        return new DivergenceMonitor(
+                state.core,
+                parts.config(),
+                engine,
+                state.replicated.hashes(),
+                state.quarantine,
+                divergenceLog,
+                new ComparedReplica());
+    }
+
+    private final class ComparedReplica implements DivergenceMonitor.Replica {
+        @Override
+        public void send(NodeMessage message) {
+            agents.sender.sendNodeMessage(message);
+        }
+
+        @Override
+        public void wakeApply() {
+            agents.apply.requestFullCycle();
+        }
+
+        @Override
+        public GroupState groupState() {
+            return state.groupLog.latest();
+        }
+
+        @Override
+        public void append(HashEpoch epoch, Cycle cycle) {
+            groupState.appendIfSettled(epoch, cycle);
+        }
+    }
+
+    void onCheckpoint(Checkpoint checkpoint) {
+        divergence.put(checkpoint);
+        wakeConsensus.run();
+    }
+
+    private SnapshotFetcher snapshotFetcher() {
+        return new SnapshotFetcher(
+                state.core,
+                parts.config(),
+                state.publisher,
+                agents.snapshots,
+                agents.sender,
+                state.restorer::isPending,
+                wakeConsensus);
+    }
+
+    private SnapshotDonor snapshotDonor() {
+        int chunkBytes = parts.config().snapshots().chunkBytes();
+        return new SnapshotDonor(
+                state.core,
+                state.publisher,
+                agents.loader,
+                agents.sender,
+                () -> agents.snapshotService.take(Optional.empty()),
+                chunkBytes,
+                wakeConsensus);
+    }
+
+    /** Passes a frame of {@code ReleasedEncodings.JOIN_GROUP} to the feature that reads it. Called by any thread. */
+    void onJoinFrame(NodeId from, ByteBuffer payload) {
+        joinFrames.accept(from, payload);
+    }
+
+    /** See {@link SplitMonitor#isSplit}. Called by any thread. */
+    boolean isSplit() {
+        return split.getAsBoolean();
+    }
+
+    /** How long the oldest command that is neither appended nor forwarded has waited. Called by any thread. */
+    long queueDelayNanos() {
+        return Math.max(
+                agents.pacer.delayNanos(),
+                unforwarded.map(ProposalQueue::delayNanos).orElse(0L));
+    }
+}

@@ -1,0 +1,40 @@
+package io.balsa.raft.runtime;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.feature.witness.MarkerSink;
+import io.balsa.raft.runtime.state.NoApplication;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.witness.WitnessStores;
+
+/**
+ * Whether a node is a full replica or a witness, and the parts in which they differ. It is decided once, when the node is built. The id of a
+ * new store records it, and {@link RunningNode} refuses a store of the other kind.
+ */
+enum ReplicaKind {
+    FULL,
+    WITNESS;
+
+    static ReplicaKind of(NodeParts parts) {
+        return parts.stateMachine() instanceof NoApplication ? WITNESS : FULL;
+    }
+
+    SupportedLevels levels(SupportedLevels declared) {
+        return this == WITNESS ? NoApplication.levels(declared) : declared;
+    }
+
+    long storeId(long random) {
+        return this == WITNESS ? WitnessStores.ofWitness(random) : WitnessStores.ofFullReplica(random);
+    }
+
+    /** A witness has no results to compare. */
+    int divergenceInterval(RaftConfig config) {
+        return this == WITNESS ? 0 : config.divergenceInterval();
+    }
+
+    /** Where a received snapshot goes. A witness keeps only a marker of it. */
+    Storage snapshotTarget(Storage storage) {
+        return this == WITNESS ? MarkerSink.before(storage) : storage;
+    }
+}
