@@ -33,6 +33,8 @@ public final class CommittedEntries {
      * @param runs the last of the newly committed entries, see {@link io.balsa.raft.core.Ready#committed}
      */
     public void commit(long commitIndex, List<EntryRun> runs) {
+        assert commitIndex >= this.commitIndex
+                : "the commit index should never fall, but " + commitIndex + " follows " + this.commitIndex;
         for (int i = 0; i < runs.size(); i++) {
             EntryRun run = runs.get(i);
             if (!budget.tryReserve(run.sizeBytes())) {

@@ -105,6 +105,8 @@ final class RunApplier {
         if (isStopped.getAsBoolean()) {
             return; // abandoned meanwhile
         }
+        assert slice.first() == position.index() + 1 : "entry " + slice.first() + " should follow " + position.last();
+        assert outputs.size() <= slice.count() : slice.count() + " entries cannot have " + outputs.size() + " results";
         // The turn may have ended before the slice did.
         long last = outputs.isEmpty() ? slice.last() : slice.first() + outputs.size() - 1;
         position.advance(slice.run(), last);

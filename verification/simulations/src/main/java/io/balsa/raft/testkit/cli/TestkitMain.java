@@ -40,7 +40,7 @@ public final class TestkitMain implements Runnable {
 
     /** Runs the program and ends the process. */
     public static void main(String[] args) {
-        // The core's assertions are part of the checks, so enable them before its classes load.
+        // The library's assertions are part of the checks, so enable them before its classes load.
         TestkitMain.class.getClassLoader().setPackageAssertionStatus("io.balsa.raft", true);
         // Node logs are not wanted here: the trace of a run is more informative.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
