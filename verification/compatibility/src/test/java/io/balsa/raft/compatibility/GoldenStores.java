@@ -1,5 +1,6 @@
 package io.balsa.raft.compatibility;
 
+import io.balsa.raft.compatibility.archive.Zips;
 import io.balsa.raft.compatibility.driver.SampleStores;
 import io.balsa.raft.fixtures.Directories;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
@@ -8,7 +9,6 @@ import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.file.StoreInspection;
 import io.balsa.raft.storage.file.StoreReport;
 import java.io.ByteArrayInputStream;
-import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -18,9 +18,6 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
-import java.util.zip.ZipOutputStream;
 
 /** The golden files of one release: an archive of the {@link SampleStores} that it wrote, and descriptions of them. */
 record GoldenStores(Path directory) {
@@ -41,11 +38,12 @@ record GoldenStores(Path directory) {
         return new GoldenStores(ROOT.resolve(release.name().substring(0, NAME_LENGTH)));
     }
 
+    /** Those of release 5 and later. */
     static List<GoldenStores> all() throws IOException {
         try (Stream<Path> releases = Files.list(ROOT)) {
-            return releases.filter(Files::isDirectory)
-                    .sorted()
+            return releases.sorted()
                     .map(GoldenStores::new)
+                    .filter(golden -> Files.exists(golden.archive()))
                     .toList();
         }
     }
@@ -67,32 +65,11 @@ record GoldenStores(Path directory) {
     void pack(Path stores) throws IOException {
         Directories.delete(stores.resolve(SampleStores.SCRATCH));
         Files.createDirectories(directory);
-        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive()));
-                Stream<Path> tree = Files.walk(stores)) {
-            for (Path file : tree.skip(1).sorted().toList()) {
-                String name = stores.relativize(file).toString().replace(File.separatorChar, '/');
-                if (Files.isDirectory(file)) {
-                    zip.putNextEntry(new ZipEntry(name + "/"));
-                } else if (!file.getFileName().toString().startsWith("LOG")) { // RocksDB's diagnostics name local paths
-                    zip.putNextEntry(new ZipEntry(name));
-                    Files.copy(file, zip);
-                }
-            }
-        }
+        Zips.pack(stores, archive());
     }
 
     void unpack(Path stores, Start start) throws IOException {
-        Files.createDirectories(stores);
-        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive()))) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path file = stores.resolve(entry.getName());
-                if (entry.isDirectory()) {
-                    Files.createDirectory(file);
-                } else {
-                    Files.copy(zip, file);
-                }
-            }
-        }
+        Zips.unpack(archive(), stores);
         if (start == Start.REBUILT) {
             Directories.delete(stores.resolve(SampleStores.DATABASES));
         }

@@ -4,6 +4,7 @@ import static io.balsa.raft.compatibility.Build.CURRENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.compatibility.GoldenStores.Start;
+import io.balsa.raft.compatibility.archive.Recording;
 import io.balsa.raft.compatibility.driver.SampleStores;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With {@code -Dstores.record}, the latest release first writes its golden stores, unless it has some. */
+/** With {@code -Dstores.record}, the latest release first writes its golden stores and archives, unless it has some. */
 @Tag("compatibility")
 @DisplayName("GoldenStoresIT: The latest release")
 class GoldenStoresIT {
@@ -30,6 +31,7 @@ class GoldenStoresIT {
         GoldenStores golden = GoldenStores.of(release);
         if (Boolean.getBoolean("stores.record") && !Files.exists(golden.directory())) {
             record(release, golden);
+            Recording.record(Build.baselineTree(), golden.directory(), directory);
         }
         assertThat(golden.archive()).as("written by '.ci/compatibility record'").exists();
 
