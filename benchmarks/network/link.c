@@ -22,11 +22,6 @@
 
 enum { MILLISECOND = 1000000, SECOND = 1000 * MILLISECOND, MAX_QUEUE_NANOS = 150 * MILLISECOND, TABLE_FD = 3, PORTS = 1 << 16 };
 
-struct port {
-    int64_t limited; // whether packets to this port share the bottleneck
-    int64_t payload_bytes;
-};
-
 struct packet {
     STAILQ_ENTRY(packet) next;
     int64_t due;
@@ -36,7 +31,7 @@ struct packet {
 
 // Each queue is in the order of delivery. TCP's windows bound them.
 static STAILQ_HEAD(queue, packet) direct = STAILQ_HEAD_INITIALIZER(direct), bottleneck = STAILQ_HEAD_INITIALIZER(bottleneck);
-static volatile struct port *ports;
+static volatile int64_t *limited; // for each port, whether packets to it share the bottleneck
 static int64_t delay_nanos, mbit_per_second, busy_until;
 static int device;
 
@@ -54,15 +49,13 @@ static void enqueue(const char *bytes, ssize_t length) {
     if (ip.version != 4 || ip.protocol != IPPROTO_TCP) return;
     memcpy(&tcp, headers + 4 * ip.ihl, sizeof tcp);
 
-    volatile struct port *port = &ports[ntohs(tcp.dest)];
     struct queue *queue = &direct;
     int64_t sent = now();
-    if (port->limited && mbit_per_second > 0) {
+    if (limited[ntohs(tcp.dest)] && mbit_per_second > 0) {
         if (busy_until - sent > MAX_QUEUE_NANOS) return; // a router drops what its buffer cannot hold
         sent = busy_until = (busy_until > sent ? busy_until : sent) + ntohs(ip.tot_len) * 8000L / mbit_per_second;
         queue = &bottleneck;
     }
-    port->payload_bytes += ntohs(ip.tot_len) - 4 * (ip.ihl + tcp.doff);
 
     struct packet *packet = malloc(sizeof *packet + length);
     if (!packet) err(1, "cannot queue a packet");
@@ -93,8 +86,8 @@ int main(int count, char **arguments) {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     prctl(PR_SET_TIMERSLACK, 1);
 
-    ports = mmap(NULL, PORTS * sizeof *ports, PROT_READ | PROT_WRITE, MAP_SHARED, TABLE_FD, 0);
-    if (ports == MAP_FAILED || ftruncate(TABLE_FD, PORTS * sizeof *ports) < 0) err(1, "cannot map the table of ports");
+    limited = mmap(NULL, PORTS * sizeof *limited, PROT_READ | PROT_WRITE, MAP_SHARED, TABLE_FD, 0);
+    if (limited == MAP_FAILED || ftruncate(TABLE_FD, PORTS * sizeof *limited) < 0) err(1, "cannot map the table of ports");
 
     // With a network card's offloads, a packet holds up to 64 KiB, and the link takes less CPU time from the subjects.
     struct ifreq request = {.ifr_name = "link0", .ifr_flags = IFF_TUN | IFF_NO_PI | IFF_VNET_HDR};

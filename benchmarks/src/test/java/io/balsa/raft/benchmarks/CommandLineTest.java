@@ -46,20 +46,16 @@ final class CommandLineTest {
                 "cluster --load async,blocking:64,callbacks,open:10_000 --seconds 1.5 --warmup 0.25",
                 "remote --load blocking --growing --json out.json",
                 "reads --policy linearizable,lease,local",
-                "coordination --parts locks,leases --contenders 2,16 --pause 0ms,2ms --watchers remote --leases 100_000",
                 "overload --subjects balsa-limited,balsa-remote --parts slow-leader --rate 200",
                 "cluster --load poisson:500,leader-reads:500,follower-reads:500",
                 "overload --subjects sqlite,rocksdb,session --parts twice-capacity,bulk-load",
                 "service --subjects state,table,protobuf --rows 1000,1_000_000 --load bytes,typed-all --parts rates,restore",
                 "queries --stores table,sqlite,rocksdb --load scans,slow-commands,short-queries --rows 1000",
-                "snapshot --state-mib 160 --rate 50",
                 "failover --signal kill,stop",
                 "failover --trials 20 --lease-reads",
                 "groups --parts idle,failover --groups 1,10_000",
                 "groups --parts throughput --load callbacks --no-standalone",
-                "groups --groups 16,1000 --concurrency 1024,16384 --busy 16 --vary-at 1000",
-                "restart --entries 1000000",
-                "restart --entries 1_000_000"
+                "groups --groups 16,1000 --concurrency 1024,16384 --busy 16 --vary-at 1000"
             })
     void commands(String line) {
         assertThat(parse(line).matchedOptions()).isNotEmpty();
@@ -98,8 +94,6 @@ final class CommandLineTest {
                 "cluster --sync-delay 1",
                 "failover --trials 0",
                 "service --rows 0",
-                "coordination --contenders 1",
-                "coordination --watches 0",
                 "growth --state-mib 0",
                 "groups --groups 0",
                 "groups --parts busy",
@@ -126,9 +120,6 @@ final class CommandLineTest {
         "reads --subjects ratis, no comparable reads",
         "reads --subjects null, no comparable reads",
         "groups --sofa-jraft, -Ppeers",
-        "coordination --zookeeper, -Ppeers",
-        "snapshot, benchmarks/network/run",
-        "cluster --subjects zookeeper, only in coordination",
         "groups --groups 16 --busy 16, larger number of groups",
         "groups --groups 16 --vary-at 100, among --groups",
         "groups --sofa-jraft --groups 1000, at most 100",

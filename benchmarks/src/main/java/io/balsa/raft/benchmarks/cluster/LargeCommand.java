@@ -65,7 +65,7 @@ public final class LargeCommand implements Callable<Integer> {
         followers.remove(leader);
         Optional<Network> network = Network.current();
         if (network.isPresent()) {
-            network.get().setLimited(followers.stream().map(group::portOf).toList(), true);
+            network.get().limit(followers.stream().map(group::portOf).toList());
         }
         long terms = sum(group.processes(), "term");
         long received = sum(followers, "received");

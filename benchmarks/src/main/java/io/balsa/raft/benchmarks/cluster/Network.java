@@ -18,19 +18,14 @@ public record Network(String profile, long linkPid) {
                 .map(profile -> new Network(profile, Long.parseLong(System.getenv("BENCHMARK_LINK_PID"))));
     }
 
-    /** Sets whether packets to these ports share the profile's bandwidth. At first, no port is limited. */
-    void setLimited(List<Integer> ports, boolean limited) throws IOException {
+    /** Makes packets to these ports share the profile's bandwidth. At first, no port is limited. */
+    void limit(List<Integer> ports) throws IOException {
         for (int port : ports) {
-            table().put(2 * port, limited ? 1 : 0);
+            table().put(port, 1);
         }
     }
 
-    /** The TCP payload that the link has carried to this port, without the packets that it dropped. */
-    long bytesTo(int port) throws IOException {
-        return table().get(2 * port + 1);
-    }
-
-    /** The array of {@code struct port} in {@code link.c}. */
+    /** The array {@code limited} in {@code link.c}. */
     private LongBuffer table() throws IOException {
         Path table = Path.of("/proc", String.valueOf(linkPid), "fd", "3");
         try (FileChannel file = FileChannel.open(table, StandardOpenOption.READ, StandardOpenOption.WRITE)) {

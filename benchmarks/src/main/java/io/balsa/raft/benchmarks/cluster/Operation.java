@@ -6,9 +6,7 @@ import io.balsa.raft.benchmarks.support.Labels;
 enum Operation {
     COMMIT,
     READ,
-    REQUEST,
-    HANDOVER,
-    NOTIFICATION;
+    REQUEST;
 
     String label() {
         return Labels.of(this);

@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,7 +52,7 @@ final class ProcessGroup implements AutoCloseable {
         this.dir = dir;
         this.options = options;
         this.nodeOptions = nodeOptions;
-        ports = freePorts(subject.ports());
+        ports = freePorts(subject.processes());
     }
 
     /** Another program may take a port before our process binds it. Our process then reports that and exits. */
@@ -77,7 +76,7 @@ final class ProcessGroup implements AutoCloseable {
     /** Starts all processes, which find what earlier ones left. */
     void start() throws IOException {
         for (int id = 1; id <= subject.processes(); id++) {
-            start(id, nodeOptions);
+            start(id, List.of());
         }
     }
 
@@ -92,11 +91,7 @@ final class ProcessGroup implements AutoCloseable {
         start();
     }
 
-    private ChildProcess start(int id, Set<NodeOption> nodeOptions) throws IOException {
-        return start(id, nodeOptions, List.of());
-    }
-
-    private ChildProcess start(int id, Set<NodeOption> nodeOptions, List<String> moreFlags) throws IOException {
+    private ChildProcess start(int id, List<String> moreFlags) throws IOException {
         String name = label + "-" + id;
         NodeProcess.ServerFiles files = new NodeProcess.ServerFiles(dir.resolve(name), options.syncDelay());
         List<String> arguments = NodeProcess.arguments(subject, id, ports, files, nodeOptions);
@@ -128,7 +123,7 @@ final class ProcessGroup implements AutoCloseable {
     /** Like {@link #replace(ChildProcess)}, with further JVM flags. */
     ChildProcess replace(ChildProcess process, List<String> flags) throws IOException, InterruptedException {
         process.kill();
-        return start(idOf(process), nodeOptions, flags);
+        return start(idOf(process), flags);
     }
 
     Path directoryOf(ChildProcess process) {
@@ -293,32 +288,11 @@ final class ProcessGroup implements AutoCloseable {
         } finally {
             leader.kill();
         }
-        start(id, nodeOptions);
+        start(id, List.of());
         askAll("catch-up");
         if (passed.isNegative()) {
             throw new IllegalStateException("another leader was elected before the first failed");
         }
-        return passed;
-    }
-
-    /**
-     * Kills all processes, and starts them again.
-     *
-     * @return the time from the start of the first process to the first commit
-     */
-    Duration restart() throws IOException, InterruptedException {
-        for (ChildProcess process : processes.values()) {
-            process.kill();
-        }
-        processes.clear();
-        Instant began = Instant.now();
-        Set<NodeOption> askingAtOnce = EnumSet.of(NodeOption.AWAIT_COMMIT);
-        askingAtOnce.addAll(nodeOptions);
-        for (int id = 1; id <= subject.processes(); id++) {
-            start(id, askingAtOnce);
-        }
-        Duration passed = Duration.between(began, awaitFirstCommit());
-        askAll("catch-up");
         return passed;
     }
 

@@ -52,9 +52,6 @@ final class ProcessOptions {
 
     /** Refuses a subject that cannot run with this jar and these options. */
     void check(Subject subject) {
-        if (subject == Subject.ZOOKEEPER && !spec.name().equals(CoordinationCommand.NAME)) {
-            throw new ParameterException(spec.commandLine(), subject + " runs only in " + CoordinationCommand.NAME);
-        }
         if (subject.isOtherLibrary() && !syncDelay.isZero()) {
             throw new ParameterException(spec.commandLine(), "--sync-delay cannot delay the syncs of " + subject);
         }

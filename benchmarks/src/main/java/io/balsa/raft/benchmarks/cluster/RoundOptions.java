@@ -59,16 +59,11 @@ final class RoundOptions {
     /** Runs all rounds of one setting, then repeats what was disturbed or unsteady. */
     void run(Rounds results, Setting setting, String baseline, Rounds.Round round)
             throws IOException, InterruptedException {
-        run(results, setting, Operation.COMMIT, baseline, round);
-    }
-
-    void run(Rounds results, Setting setting, Operation operation, String baseline, Rounds.Round round)
-            throws IOException, InterruptedException {
         for (int number = 1; number <= rounds; number++) {
             round.run(number);
         }
         results.repeatDisturbed();
-        results.replaceUnsteady(setting, baseline, ClusterUsage.throughput(operation), rounds, round);
+        results.replaceUnsteady(setting, baseline, ClusterUsage.throughput(Operation.COMMIT), rounds, round);
         results.repeatDisturbed();
     }
 

@@ -1,7 +1,6 @@
 package io.balsa.raft.benchmarks.cluster;
 
 import io.balsa.raft.benchmarks.node.ClientProcess;
-import io.balsa.raft.benchmarks.node.CoordinationProcess;
 import io.balsa.raft.benchmarks.node.NodeOption;
 import io.balsa.raft.benchmarks.node.Subject;
 import io.balsa.raft.benchmarks.support.Directories;
@@ -62,15 +61,6 @@ final class Workplace implements AutoCloseable {
                 List.of(group.awaitLeader().ask("endpoint"), String.valueOf(maxPending), timeout.toString());
         return own(ChildProcess.start(
                 group.label() + "-client", options.jvm(), group.classPath(), ClientProcess.class, arguments));
-    }
-
-    /** Starts a process whose coordination clients connect to a group's leader. */
-    synchronized ChildProcess startCoordinationClients(ProcessGroup group) throws IOException, InterruptedException {
-        group.askAll("endpoint");
-        List<String> arguments =
-                List.of(group.subject().name(), group.awaitLeader().ask("endpoint"));
-        return own(ChildProcess.start(
-                group.label() + "-client", options.jvm(), group.classPath(), CoordinationProcess.class, arguments));
     }
 
     /** Starts a program that ends when its standard input closes. */

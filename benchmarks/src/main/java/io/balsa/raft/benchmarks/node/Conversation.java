@@ -47,11 +47,6 @@ public final class Conversation {
         this.meter = meter;
     }
 
-    /** Begins to propose, so that the parent can learn when there was a first commit. */
-    void awaitCommit() {
-        firstCommit = FirstCommit.await(server);
-    }
-
     /** Answers until there is nothing more to read. */
     void hold(BufferedReader in, PrintStream out) throws IOException, InterruptedException {
         for (String line = in.readLine(); line != null && !line.equals("quit"); line = in.readLine()) {
@@ -99,7 +94,7 @@ public final class Conversation {
             case "stop" -> load().stop();
             case "fill" -> fill(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
             case "catch-up" -> catchUp();
-            case "await-commit" -> awaitCommit();
+            case "await-commit" -> firstCommit = FirstCommit.await(server);
             case "await-no-commit" -> {
                 if (firstCommit != null) {
                     firstCommit.stop();

@@ -4,10 +4,6 @@ package io.balsa.raft.benchmarks.node;
 public enum NodeOption {
     /** Leaders answer reads by a lease. */
     LEASE_READS,
-    /** No snapshots are taken, so that the log keeps everything. */
-    WHOLE_LOG,
-    /** Nodes run the coordination state machine. */
-    COORDINATION,
     /** Nodes run the order service, with its rows in one value. */
     ORDERS_IN_STATE,
     /** Nodes run the order service, with its rows in a table. */
@@ -38,8 +34,6 @@ public enum NodeOption {
     QUEUE_LIMIT,
     /** The JVM logs its JIT compilations to a file. */
     COMPILATION_LOG,
-    /** The node proposes as soon as it starts, so that it can report the time of its first commit. */
-    AWAIT_COMMIT,
     /** Commands may be as large as the library allows. */
     LARGE_COMMANDS;
 

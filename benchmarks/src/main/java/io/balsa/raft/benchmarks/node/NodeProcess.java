@@ -71,7 +71,7 @@ public final class NodeProcess {
     }
 
     /** Ends the process if the calling thread fails. A subject's threads would keep it alive, and its parent waiting. */
-    static void exitOnFailure() {
+    private static void exitOnFailure() {
         Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
             thread.getThreadGroup().uncaughtException(thread, failure);
             System.exit(1);
@@ -84,22 +84,18 @@ public final class NodeProcess {
         SyncMeter meter = new SyncMeter(syncDelay);
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         try (Server server = open(new ServerSetup(id, ports, dir, config(), meter, options))) {
-            Conversation conversation = new Conversation(server, meter);
-            if (options.contains(NodeOption.AWAIT_COMMIT)) {
-                conversation.awaitCommit();
-            }
-            conversation.hold(in, System.out);
+            new Conversation(server, meter).hold(in, System.out);
         }
     }
 
     private RaftConfig config() {
         RaftConfig.Builder config = RaftConfig.builder().leaseReads(options.contains(NodeOption.LEASE_READS));
-        if (options.contains(NodeOption.WHOLE_LOG) || subject.hasGrowingLog()) {
+        if (subject.hasGrowingLog()) {
             config.snapshots(
                     SnapshotConfig.builder().everyEntries(0).everyBytes(0).build());
         }
-        if (options.contains(NodeOption.FORWARDING) || options.contains(NodeOption.COORDINATION)) {
-            config.forwardProposals(true); // a Coordinator on a node requires it
+        if (options.contains(NodeOption.FORWARDING)) {
+            config.forwardProposals(true);
         }
         if (options.contains(NodeOption.LARGE_COMMANDS)) {
             config.maxCommandBytes(NodeOption.LARGEST_COMMAND_BYTES);
@@ -116,9 +112,6 @@ public final class NodeProcess {
     }
 
     private Server open(ServerSetup setup) throws IOException {
-        if (options.contains(NodeOption.COORDINATION)) {
-            return new CoordinationServer(setup);
-        }
         Path database = dir.resolveSibling(dir.getFileName() + ".db");
         if (options.contains(NodeOption.SCANS)) {
             return new QueryServer(setup, database);
@@ -154,7 +147,7 @@ public final class NodeProcess {
             case BALSA_SILENT -> new RaftServer(setup, defaults -> defaults.metrics(false));
             case BALSA_TIMED -> new RaftServer(setup, defaults -> defaults.stateMachine(new TimedMachine()));
             case HOST -> new HostServer(setup);
-            case JGROUPS_RAFT, JGROUPS_RAFT_TLS, SOFA_JRAFT, SOFA_JRAFT_TLS, RATIS, RATIS_TLS, ZOOKEEPER ->
+            case JGROUPS_RAFT, JGROUPS_RAFT_TLS, SOFA_JRAFT, SOFA_JRAFT_TLS, RATIS, RATIS_TLS ->
                 Peers.find().orElseThrow().open(subject, setup);
             case NULL, NULL_EAGER, SYNC_ONLY -> id == 1 ? new NullLeader(subject, setup) : new NullFollower(setup);
         };

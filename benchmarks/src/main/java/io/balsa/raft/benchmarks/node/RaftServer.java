@@ -104,11 +104,6 @@ final class RaftServer implements Server {
                 machine.cost().setMillis(Long.parseLong(words[1]));
                 yield "";
             }
-            case "snapshot" -> {
-                machine.padSnapshots(Integer.parseInt(words[1]));
-                node.snapshots().trigger().join();
-                yield "";
-            }
             case "pad" -> {
                 machine.padSnapshots(Integer.parseInt(words[1]));
                 yield "";

@@ -36,8 +36,6 @@ public enum Subject {
     RATIS(3),
     /** {@link #RATIS} with mutual TLS. */
     RATIS_TLS(3),
-    /** Apache ZooKeeper, which runs only the coordination loads. */
-    ZOOKEEPER(3),
     /** Null replication, the baseline: replication and sync without Raft. */
     NULL(3),
     /** Null replication whose leader also sends during its own sync, which lowers latency on a slow disk. */
@@ -55,17 +53,12 @@ public enum Subject {
         return processes;
     }
 
-    /** The ports of all processes. A ZooKeeper server has one each for replication, elections and clients. */
-    public int ports() {
-        return this == ZOOKEEPER ? 3 * processes : processes;
-    }
-
     /** Whether the processes run this library. */
     public boolean isBalsa() {
         return this == HOST || name().startsWith(BALSA.name());
     }
 
-    /** Whether this is another Raft library, or ZooKeeper. */
+    /** Whether this is another Raft library. */
     public boolean isOtherLibrary() {
         return !isBalsa() && this != NULL && this != NULL_EAGER && this != SYNC_ONLY;
     }

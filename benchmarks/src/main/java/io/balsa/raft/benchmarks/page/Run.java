@@ -47,8 +47,6 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
     static final String ALLOCATED_BY_ALL = "bytes allocated/commit, all";
 
     static final List<String> REQUEST_FIGURES = List.of(P50, P99, RATE, READ_RATE);
-    static final List<String> TRANSFER_FIGURES =
-            List.of("Mbit/s", "% resent", "write p50 ms", "write p99 ms", "write p50 before ms");
 
     static final String SLOWEST = "slowest round";
     static final String FASTEST = "fastest round";
@@ -69,15 +67,9 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
             "rate",
             "commands per group",
             "signal",
-            "state MiB",
             "rows",
             "heap MB",
-            "leaseReads",
-            "contenders",
-            "pause us",
-            "clients",
-            "watches",
-            "leases");
+            "leaseReads");
     private static final List<String> SUMMARY =
             List.of("subject", SLOWEST, FASTEST, SPREAD, CALIBRATED, Rounds.DISTURBED, Rounds.FAILED_TRIES);
     private static final List<String> PARTS = List.of(
@@ -90,11 +82,7 @@ record Run(String command, Origin origin, String work, String baseline, List<Row
             "idle",
             "creation",
             "startup",
-            "failover",
-            "locks",
-            "notifications",
-            "watches",
-            "leases");
+            "failover");
     private static final int PAYLOAD_BYTES = 256;
     private static final int MIB = 1 << 20;
 

@@ -11,8 +11,6 @@ enum Scenario {
     ZONES("zones cluster", Run.REQUEST_FIGURES),
     ZONES_TLS("zones cluster tls", Run.REQUEST_FIGURES),
     REGIONS("regions cluster", Run.REQUEST_FIGURES),
-    THIN_LINK("thin snapshot", Run.TRANSFER_FIGURES),
-    LONG_LINK("long snapshot", Run.TRANSFER_FIGURES),
     HUGE_COMMANDS("cluster huge", List.of(Run.RATE, Run.P50, Run.P99)),
     LARGEST_COMMAND(
             "large",
@@ -36,23 +34,10 @@ enum Scenario {
     SERVICE_SNAPSHOTS("service snapshots", List.of("slowest capture ms", "failed requests", "elections", "max us")),
     SERVICE_RESTORE("service restore", List.of("rows restored", "restore ms", "live heap MiB")),
     FAILOVER("failover", List.of("first commit ms")),
-    RESTART("restart", List.of("first commit ms")),
     IDLE_HOSTS("groups idle", List.of("heap KiB/replica", "live heap MiB", "% of a core", "Java threads")),
     GROUP_CREATION("groups creation", List.of("all have leaders ms", "all created ms")),
     HOST_STARTUP("groups startup", List.of("all have leaders ms")),
-    HOST_FAILOVER("groups failover", List.of("all have leaders ms", "leaders lost")),
-    LOCKS("coordination locks", List.of("handovers/s", Run.P50, Run.P99, "CPU s/million handovers")),
-    NOTIFICATIONS("coordination notifications", List.of(Run.P50, Run.P99, "CPU s/million notifications")),
-    WATCHES("coordination watches", List.of(Run.RATE, Run.P99, Run.CPU, "answers/s", "catch-up ms")),
-    LEASES(
-            "coordination leases",
-            List.of(
-                    "all gone ms",
-                    "slowest write ms",
-                    "slowest write of all trials ms",
-                    "slowest write before ms",
-                    "term before",
-                    "term after"));
+    HOST_FAILOVER("groups failover", List.of("all have leaders ms", "leaders lost"));
 
     private final String command;
 

@@ -24,19 +24,6 @@ public final class Numbers {
         }
     }
 
-    /** A whole number from 2 on. */
-    public static final class AtLeastTwo implements ITypeConverter<Integer> {
-
-        @Override
-        public Integer convert(String text) {
-            int number = new Natural().convert(text);
-            if (number < 2) {
-                throw new TypeConversionException(number + " is too small");
-            }
-            return number;
-        }
-    }
-
     /** A whole number from 0 on. */
     public static final class Natural implements ITypeConverter<Integer> {
 

@@ -62,16 +62,13 @@ final class PageTest {
                 {"subject": "groups", "groups": 3000, "signal": "STOP", "all have leaders ms": 9000, "CPU calibration ms": 20}]}}
             """;
 
-    private static final String LOCKS = """
-            {"command": "coordination", "machine": "2 cores", "work": "3 rounds", "locks": {"ratiosTo": "zookeeper",
-              "medians": [
-                {"subject": "balsa", "contenders": 2, "handovers/s": 300, "p50 us": 500},
-                {"subject": "zookeeper", "contenders": 2, "handovers/s": 200, "p50 us": 2000},
-                {"subject": "balsa", "contenders": 8, "handovers/s": 900},
-                {"subject": "zookeeper", "contenders": 8, "handovers/s": 400}],
+    private static final String SLOW_LEADER = """
+            {"command": "overload", "machine": "2 cores", "work": "1 round", "slow-leader": {
+              "medians": [{"subject": "balsa", "useful commits/s": 49}, {"subject": "sofa-jraft", "useful commits/s": 20}],
               "rounds": [
-            """ + lockRounds("balsa", 2) + "," + lockRounds("zookeeper", 2) + ","
-            + lockRounds("balsa", 8) + "," + lockRounds("zookeeper", 8) + "]}}";
+                {"subject": "balsa", "useful commits/s": 49, "CPU calibration ms": 20},
+                {"subject": "sofa-jraft", "useful commits/s": 20, "CPU calibration ms": 20}]}}
+            """;
 
     @TempDir
     private Path docs;
@@ -81,12 +78,6 @@ final class PageTest {
                 .mapToObj(rate -> "{\"subject\": \"" + subject + "\", \"load\": \"async\", \"concurrency\": "
                         + concurrency + ", \"commits/s\": " + rate + ", \"CPU calibration ms\": 20},")
                 .collect(Collectors.joining());
-    }
-
-    private static String lockRounds(String subject, int contenders) {
-        String round = "{\"subject\": \"" + subject + "\", \"contenders\": " + contenders
-                + ", \"handovers/s\": 7, \"CPU calibration ms\": 20}";
-        return String.join(",", round, round, round);
     }
 
     @BeforeEach
@@ -230,17 +221,17 @@ final class PageTest {
     @DisplayName("with --add keeps the stored results, and replaces only those of the same command")
     void added() throws IOException {
         Path result = Files.writeString(docs.resolve("run.json"), RESULT);
-        Path first = Files.writeString(docs.resolve("first.json"), LOCKS.replace("900", "800"));
-        Path second = Files.writeString(docs.resolve("second.json"), LOCKS);
+        Path first = Files.writeString(docs.resolve("first.json"), SLOW_LEADER.replace("49", "48"));
+        Path second = Files.writeString(docs.resolve("second.json"), SLOW_LEADER);
         assertThat(page(result.toString())).isZero();
 
         assertThat(page("--add", first.toString())).isZero();
         assertThat(page("--add", second.toString())).isZero();
 
         assertThat(markdown()).contains("| `null` | 200,000 ");
-        assertThat(stored("coordination locks").rows())
-                .extracting(row -> row.value("handovers/s"))
-                .containsExactly(300.0, 200.0, 900.0, 400.0);
+        assertThat(stored("overload slow-leader").rows())
+                .extracting(row -> row.value(Run.USEFUL))
+                .containsExactly(49.0, 20.0);
         assertCurrent(docs);
     }
 
@@ -336,7 +327,7 @@ final class PageTest {
     @Test
     @DisplayName("names the commit and machine that its sections share, whatever else is stored")
     void oneOrigin() throws IOException {
-        assertThat(page(file(stamped(RESULT)), file(stamped(GROUPS)), file(LOCKS)))
+        assertThat(page(file(stamped(RESULT)), file(stamped(GROUPS)), file(SLOW_LEADER)))
                 .isZero();
 
         assertThat(markdown())
@@ -602,7 +593,7 @@ final class PageTest {
         assertThat(Subject.BALSA_GROWING_TLS.label()).isEqualTo("balsa-growing-tls");
         for (Subject subject : Subject.values()) {
             Run.Row row = new Run.Row(JsonMapper.shared().createObjectNode().put("subject", subject.label()));
-            assertThat(row.isPeer()).isEqualTo(subject.isOtherLibrary() && subject != Subject.ZOOKEEPER);
+            assertThat(row.isPeer()).isEqualTo(subject.isOtherLibrary());
         }
     }
 }

@@ -41,25 +41,12 @@ final class PackageLayoutTest {
                         entry("measure", List.of()),
                         entry("load", List.of("support")),
                         entry("report", List.of("measure")),
-                        entry("coordination", List.of("support", "load")),
                         entry("protobuf", List.of()),
                         entry("service", List.of("load", "protobuf")),
-                        entry("node", List.of("support", "measure", "load", "coordination", "service")),
-                        entry("database", List.of("support", "measure", "load", "report", "node")),
-                        entry(
-                                "cluster",
-                                List.of(
-                                        "support",
-                                        "measure",
-                                        "load",
-                                        "report",
-                                        "coordination",
-                                        "service",
-                                        "node",
-                                        "database")),
+                        entry("node", List.of("support", "measure", "load", "service")),
+                        entry("cluster", List.of("support", "measure", "load", "report", "service", "node")),
                         entry("page", List.of("report")),
-                        entry("round", List.of("support", "measure")),
-                        entry("transport", List.of("support", "measure", "report"))));
+                        entry("round", List.of("support", "measure"))));
     }
 
     private static void assertLayout(String module, String base, Map<String, List<String>> allowed) throws IOException {

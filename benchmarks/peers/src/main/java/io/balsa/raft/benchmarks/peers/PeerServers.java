@@ -1,6 +1,5 @@
 package io.balsa.raft.benchmarks.peers;
 
-import io.balsa.raft.benchmarks.load.CoordinationClient;
 import io.balsa.raft.benchmarks.node.Peers;
 import io.balsa.raft.benchmarks.node.Server;
 import io.balsa.raft.benchmarks.node.ServerSetup;
@@ -8,7 +7,7 @@ import io.balsa.raft.benchmarks.node.Subject;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Starts nodes of the other Raft libraries, and of ZooKeeper. */
+/** Starts nodes of the other Raft libraries. */
 public final class PeerServers implements Peers {
 
     @Override
@@ -19,13 +18,7 @@ public final class PeerServers implements Peers {
             case JGROUPS_RAFT, JGROUPS_RAFT_TLS -> new JgroupsServer(setup, tls);
             case SOFA_JRAFT, SOFA_JRAFT_TLS -> new JraftServer(setup, tls);
             case RATIS, RATIS_TLS -> new RatisServer(setup, tls);
-            case ZOOKEEPER -> new ZooKeeperNode(setup);
             default -> throw new IllegalArgumentException(subject + " is not a peer");
         };
-    }
-
-    @Override
-    public CoordinationClient connectToZooKeeper(String address) {
-        return new CuratorClient(address);
     }
 }

@@ -48,22 +48,6 @@ final class PeersTest {
         assertSyncedOnLoopback(peer, (long) (medians.path("commits/s").asDouble() * SECONDS));
     }
 
-    @Test
-    @DisplayName("of the coordination service waits for a sync before a handover or a notification, as Balsa does")
-    void zooKeeper() throws IOException, InterruptedException {
-        JsonNode result = run(strace(), "coordination --zookeeper --parts locks,notifications --contenders 2");
-
-        for (String part : List.of("locks", "notifications")) {
-            assertThat(result.path(part).path("medians").valueStream())
-                    .hasSize(3)
-                    .allMatch(median -> median.path("p50 us").asDouble() >= SYNC_MICROS);
-        }
-        JsonNode medians = result.path("notifications").path("medians").path(2);
-        assertThat(medians.path("subject").asString()).isEqualTo("zookeeper");
-        assertSyncedOnLoopback(
-                "zookeeper", (long) (medians.path("notifications/s").asDouble() * SECONDS));
-    }
-
     @ParameterizedTest
     @CsvSource({
         "jgroups-raft-tls, false",
