@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-import io.balsa.raft.async.ThreadLevels;
+import io.balsa.raft.call.Call;
 import java.util.function.Supplier;
 
 /**
@@ -33,8 +33,8 @@ public final class ApplicationLevel {
      *     the application's own. Code outside the state machine can ask {@link RaftNode#levels}, whose answer depends on the node and the time
      */
     public static int current() {
-        int level = ThreadLevels.current();
-        if (level == ThreadLevels.NONE) {
+        int level = Call.current().applicationLevel();
+        if (level == Call.NO_LEVEL) {
             throw new IllegalStateException(
                     "the application level is known only while a node runs a command, query, snapshot or"
                             + " restore on this thread; use ApplicationLevel.require in a validator, ApplicationLevel.callAt in a unit test,"
@@ -51,7 +51,7 @@ public final class ApplicationLevel {
      * @throws IllegalArgumentException if the level is below 1
      */
     public static void require(int level) {
-        ThreadLevels.require(checked(level));
+        Call.require(checked(level));
     }
 
     /**
@@ -61,12 +61,7 @@ public final class ApplicationLevel {
      * @throws IllegalArgumentException if the level is below 1
      */
     public static <T> T callAt(int level, Supplier<T> code) {
-        int outer = ThreadLevels.set(checked(level));
-        try {
-            return code.get();
-        } finally {
-            ThreadLevels.set(outer);
-        }
+        return Call.current().withApplicationLevel(checked(level)).run(code);
     }
 
     private static int checked(int level) {

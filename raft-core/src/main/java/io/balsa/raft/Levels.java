@@ -1,5 +1,7 @@
 package io.balsa.raft;
 
+import io.balsa.raft.level.LibraryFeature;
+
 /**
  * The feature levels of a cluster. They are replicated and only increase; see {@link FeatureAdmin}.
  *
@@ -11,7 +13,7 @@ package io.balsa.raft;
 public record Levels(int library, int application) {
 
     /** The highest library level that this release supports. */
-    public static final int LATEST_LIBRARY = 6;
+    public static final int LATEST_LIBRARY = LibraryFeature.LATEST_LEVEL;
 
     /** The levels of a cluster that has activated nothing. */
     public static final Levels BASELINE = new Levels(1, 1);

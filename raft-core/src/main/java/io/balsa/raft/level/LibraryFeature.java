@@ -47,6 +47,9 @@ public enum LibraryFeature {
     /** The JSON codec reads an absent {@code Optional} of a tree, or of another {@code Optional}, as empty (ADR 198). */
     EMPTY_REFERENCES(6);
 
+    /** The highest library level that this release supports. */
+    public static final int LATEST_LEVEL = 6;
+
     private final int level;
 
     LibraryFeature(int level) {

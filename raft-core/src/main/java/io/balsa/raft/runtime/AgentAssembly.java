@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime;
 
-import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.core.Input;
@@ -118,7 +117,8 @@ final class AgentAssembly {
         placement = replica.placement;
         budgets = placement.budgets();
         diskSpace = new DiskSpaceCheck(parts.storage(), seams.clock(), this::freeSpaceForCommand);
-        commandCheck = new CommandCheck(parts, seams.clock(), state.history.stamper()::appendedLibraryLevel);
+        commandCheck = new CommandCheck(
+                parts, state.replicated.application(), seams.clock(), state.history.stamper()::appendedLibraryLevel);
         sender = new Sender(parts.transport(), seams.probe(), state.history.stamper()::stampFor);
         droppedFrames = new DroppedFrameLog(parts.self(), seams.clock());
         completer = Completer.of(parts, seams.probe());
@@ -337,12 +337,11 @@ final class AgentAssembly {
         SnapshotTrigger trigger = new SnapshotTrigger(
                 parts.config().snapshots(),
                 seams.clock(),
-                SnapshotTrigger.Kind.of(parts.stateMachine()),
+                SnapshotTrigger.Kind.of(state.replicated.application()),
                 parts.self(),
                 state.publisher::newestBytes,
                 parts.storage()::usableBytes);
-        LocalSnapshots local = new LocalSnapshots(
-                parts.stateMachine(), state.replicated, trigger, snapshots, state.publisher, completer);
+        LocalSnapshots local = new LocalSnapshots(state.replicated, trigger, snapshots, state.publisher, completer);
         local.refuseStateIf(placement::sharesStateMachine);
         return local;
     }
@@ -361,7 +360,7 @@ final class AgentAssembly {
         ApplyPace pace = new ApplyPace(
                 seams.clock(),
                 parts.config().applyWindow().toNanos(),
-                parts.stateMachine() instanceof BatchStateMachine,
+                state.replicated.application().appliesBatches(),
                 new LoadTrend(budgets.pending(), !parts.config().maxQueueDelay().isZero()),
                 seams.hosting().map(Hosting::applyTurns).orElse(null));
         ApplyAgent agent = new ApplyAgent(

@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime;
 
-import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
@@ -297,7 +296,12 @@ final class FeatureAssembly {
 
     private GroupStateCoordinator groupStateCoordinator() {
         LevelTrials trials = new LevelTrials(
-                state.core, parts.stateMachine(), agents.apply, agents.snapshots, agents.pacer, wakeConsensus);
+                state.core,
+                state.replicated.application(),
+                agents.apply,
+                agents.snapshots,
+                agents.pacer,
+                wakeConsensus);
         return new GroupStateCoordinator(
                 state.core,
                 state.groupLog,
@@ -320,8 +324,9 @@ final class FeatureAssembly {
     }
 
     private DivergenceMonitor divergenceMonitor() {
-        String engine = parts.stateMachine() instanceof DurableStateMachine durable ? durable.engineVersion() : "";
-        DivergenceLog divergenceLog = new DivergenceLog(state.identity, state.publisher, parts.stateMachine());
+        String engine = state.replicated.application().engineVersion();
+        DivergenceLog divergenceLog = new DivergenceLog(
+                state.identity, state.publisher, state.replicated.application().isDatabase());
         return new DivergenceMonitor(
                 state.core,
                 parts.config(),

@@ -6,6 +6,7 @@ import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.identity.History;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.snapshot.ExportSink;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
@@ -74,7 +75,7 @@ public final class InitialSnapshot {
         History history = History.of(new SecureRandom().nextLong() | 1); // never 0, which means no history
         GroupState group = new GroupState(levels, history, /* confirmed= */ true, Collections.emptySortedMap());
         ReplicatedState state = new ReplicatedState(
-                command -> new byte[0], // never called: the only entry is a no-op
+                new Application(command -> new byte[0]), // never called: the only entry is a no-op
                 new ResultHashes(/* interval= */ 1, new Quarantine(/* firstLife= */ 0), checkpoint -> {}),
                 new SupportedLevels(levels.library(), /* minApplication= */ 1, levels.application()),
                 SessionLimits.STANDARD);

@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime;
 
-import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.Levels;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftConfig;
@@ -25,6 +24,7 @@ import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Startup;
 import io.balsa.raft.runtime.consensus.LearnerLinks;
 import io.balsa.raft.runtime.health.AddressReport;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.telemetry.EventProbe;
 import io.balsa.raft.runtime.telemetry.FlightRecorderProbe;
 import io.balsa.raft.runtime.telemetry.Measured;
@@ -68,6 +68,7 @@ final class NodeLifecycle {
     private static final StateMeter NO_STATE_METRICS = new StateMeter();
 
     private final NodeParts parts;
+    private final Application application;
     private final Seams seams;
     private final ReplicaKind kind;
     private final SupportedLevels levels;
@@ -89,6 +90,7 @@ final class NodeLifecycle {
 
     NodeLifecycle(
             NodeParts parts,
+            Application application,
             Seams seams,
             ReplicaKind kind,
             SupportedLevels levels,
@@ -97,8 +99,9 @@ final class NodeLifecycle {
         this.kind = kind;
         this.levels = levels;
         this.parts = parts;
+        this.application = application;
         StateMeter own = isWitness() ? new StateMeter() : NO_STATE_METRICS;
-        stateMeter = parts.stateMachine() instanceof Measured measured ? measured.stateMeter() : own;
+        stateMeter = application.as(Measured.class).map(Measured::stateMeter).orElse(own);
         this.events = parts.events();
         this.phaseSinceNanos = seams.clock().nanoTime();
         this.eventProbe = new EventProbe(parts.events(), seams.clock());
@@ -127,9 +130,7 @@ final class NodeLifecycle {
     }
 
     boolean stageStore(Levels lowest, BiPredicate<NodeIdentity, Membership> stage) {
-        if (state != State.NEW
-                || !levels.highest().isAtLeast(lowest)
-                || parts.stateMachine() instanceof DurableStateMachine) {
+        if (state != State.NEW || !levels.highest().isAtLeast(lowest) || application.isDatabase()) {
             return false;
         }
         NodeIdentity identity = new NodeIdentity(parts.cluster(), parts.self(), drawStoreId());
@@ -159,14 +160,9 @@ final class NodeLifecycle {
                 // Bind first, so that a failure to listen leaves nothing on disk.
                 parts.transport().bind();
                 long storeId = stagedStoreId != 0 ? stagedStoreId : drawStoreId();
-                RunningNode.Opened opened = RunningNode.open(
-                        parts,
-                        seams,
-                        placement,
-                        kind,
-                        new NodeIdentity(parts.cluster(), parts.self(), storeId),
-                        levels,
-                        lowest);
+                NodeIdentity identity = new NodeIdentity(parts.cluster(), parts.self(), storeId);
+                RunningNode.Opened opened =
+                        RunningNode.open(parts, application, seams, placement, kind, identity, levels, lowest);
                 node = opened.node();
                 StoredState stored = opened.stored();
                 parts.transport().start(stored.identity(), placement.receiverFor(node));
@@ -499,6 +495,10 @@ final class NodeLifecycle {
 
     Placement placement() {
         return placement;
+    }
+
+    Application application() {
+        return application;
     }
 
     StateMeter stateMeter() {

@@ -12,6 +12,7 @@ import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.feature.watch.WatchedQuery;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.read.EncodedQuery;
 import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.runtime.request.DeferredWakeups;
@@ -70,14 +71,17 @@ record NodeRequests(
     <T> CompletableFuture<T> read(ReadPolicy policy, long minIndex, Supplier<T> query) {
         Objects.requireNonNull(policy, "policy");
         Objects.requireNonNull(query, "query");
-        return submitRead(policy, minIndex, index -> query.get());
+        return submitRead(policy, minIndex, index -> lifecycle.application().read(query));
     }
 
     CompletableFuture<byte[]> query(ReadPolicy policy, long minIndex, byte[] query) {
         byte[] copy = Objects.requireNonNull(query, "query").clone();
         QueryHandler handler = queryHandler();
         WrappedCalls.onQuery(query);
-        return submitRead(Objects.requireNonNull(policy, "policy"), minIndex, EncodedQuery.of(handler, copy));
+        return submitRead(
+                Objects.requireNonNull(policy, "policy"),
+                minIndex,
+                EncodedQuery.of(lifecycle.application(), handler, copy));
     }
 
     CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
@@ -118,12 +122,13 @@ record NodeRequests(
     }
 
     private QueryHandler queryHandler() {
-        if (!(parts.stateMachine() instanceof QueryHandler handler)) {
+        QueryHandler handler = lifecycle.application().queryHandler().orElse(null);
+        if (handler == null) {
             RunningNode node = lifecycle.running();
             // The use of time is unknown until the start, and a request fails until then. A witness sends every
             // request to the leader.
             if (node == null || lifecycle.isWitness()) {
-                return query -> queryHandler().query(query);
+                return query -> Application.answerInRead(queryHandler(), query);
             }
             boolean timed = node.replica.state.replicated.time().isUsed();
             throw new UnsupportedOperationException(NodeDoor.NO_QUERY_HANDLER + (timed ? "" : " (and is not timed)"));

@@ -2,9 +2,9 @@ package io.balsa.raft.runtime;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.feature.witness.MarkerSink;
-import io.balsa.raft.runtime.state.NoApplication;
+import io.balsa.raft.runtime.machine.Application;
+import io.balsa.raft.runtime.machine.NoApplication;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.witness.WitnessStores;
 
@@ -16,8 +16,8 @@ enum ReplicaKind {
     FULL,
     WITNESS;
 
-    static ReplicaKind of(NodeParts parts) {
-        return parts.stateMachine() instanceof NoApplication ? WITNESS : FULL;
+    static ReplicaKind of(Application application) {
+        return application.isWitness() ? WITNESS : FULL;
     }
 
     SupportedLevels levels(SupportedLevels declared) {

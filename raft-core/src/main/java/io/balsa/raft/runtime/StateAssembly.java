@@ -151,7 +151,7 @@ final class StateAssembly {
 
     private ReplicatedState replicatedState(SupportedLevels levels) {
         ReplicatedState state = new ReplicatedState(
-                parts.stateMachine(),
+                replica.application,
                 new ResultHashes(
                         replica.kind.divergenceInterval(parts.config()),
                         parts.config().resultsVersion(),
@@ -173,7 +173,7 @@ final class StateAssembly {
     private Restorer restorer(StoredState stored) {
         Optional<SnapshotInfo> first = database.map(Database::snapshotToRestore).orElse(stored.snapshot());
         publisher.whenPublished(() -> replica.agents.wakeRestorer());
-        return new Restorer(parts.storage(), parts.stateMachine(), replicated, publisher, first);
+        return new Restorer(parts.storage(), replicated, publisher, first);
     }
 
     int appendedLevel() {

@@ -1,8 +1,8 @@
 package io.balsa.raft.typed;
 
+import io.balsa.raft.call.Call;
 import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ChangeScope;
+import io.balsa.raft.runtime.machine.ChangeScope;
 import io.balsa.raft.table.RowLoss;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -66,9 +66,9 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
     /** The row for a value from a snapshot. It is decoded now, so that a build that cannot read it stops at its first node. */
     byte[] restoredRow(K key, byte[] encoded) {
         byte[] row = unchecked(encoded);
-        long ignored = ApplyScope.ignoredFields();
+        long ignored = Call.ignoredFields();
         V value = decode(key, encoded);
-        if (ApplyScope.ignoredFields() != ignored) {
+        if (Call.ignoredFields() != ignored) {
             return withoutIgnoredFields(key, value);
         }
         row[encoded.length] = CHECKED;
@@ -78,9 +78,9 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
     /** Commands refuse the fields that a restore ignores, so the row gets the bytes that this build would have stored (ADR 180). */
     private byte[] withoutIgnoredFields(K key, V value) {
         byte[] row = unchecked(values.encode(value));
-        long ignored = ApplyScope.ignoredFields();
+        long ignored = Call.ignoredFields();
         check(key, row);
-        if (ApplyScope.ignoredFields() != ignored) {
+        if (Call.ignoredFields() != ignored) {
             throw new IllegalArgumentException(describe(key, "an unknown field, which its codec writes again"));
         }
         return row;

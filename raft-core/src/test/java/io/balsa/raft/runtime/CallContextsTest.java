@@ -26,11 +26,11 @@ import io.balsa.raft.StateContents;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
-import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ChangeScope;
+import io.balsa.raft.runtime.machine.ChangeScope;
 import io.balsa.raft.storage.MemoryHostStorage;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.storage.SnapshotFile;
@@ -182,21 +182,18 @@ final class CallContextsTest {
     private byte[] see(String call) {
         String change = ChangeScope.current() == null ? "closed" : "open";
         seen.add(String.join(
-                " | ",
-                call,
-                role(),
-                applicationLevel(),
-                ApplyScope.valueFormat().toString(),
-                change));
+                " | ", call, role(), applicationLevel(), Call.current().format().toString(), change));
         return new byte[1];
     }
 
     private static String role() {
-        return switch (ApplyScope.libraryLevel()) {
-            case ApplyScope.SNAPSHOT -> "capture";
-            case ApplyScope.SNAPSHOT_WRITER -> "write";
-            case ApplyScope.OUTSIDE -> ApplyScope.isRestoring() ? "restore" : "other";
-            default -> "entry at level " + ApplyScope.libraryLevel();
+        Call call = Call.current();
+        return switch (call.kind()) {
+            case COMMAND, TIME, LEVEL_CHANGE, DEADLINE -> "entry at level " + call.entryLevel();
+            case CAPTURE -> "capture";
+            case WRITE -> "write";
+            case RESTORE -> "restore";
+            case QUERY, VALIDATION, OTHER -> "other";
         };
     }
 

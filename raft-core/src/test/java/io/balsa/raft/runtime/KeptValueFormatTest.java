@@ -15,10 +15,10 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateContents;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
-import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.LocalNetwork;
 import java.io.InputStream;
@@ -90,11 +90,11 @@ final class KeptValueFormatTest {
                         Stream.of("validate", "apply", "capture", "write", "restore", "read", "watch", "verify")
                                 .map(call -> call + " STABLE at level 5")
                                 .toList());
-        assertThat(ApplyScope.stateLevel()).isEqualTo(Levels.LATEST_LIBRARY);
+        assertThat(Call.current()).isSameAs(Call.NONE);
     }
 
     private byte[] see(String call) {
-        seen.add(call + " " + ApplyScope.valueFormat());
+        seen.add(call + " " + Call.current().format());
         return new byte[1];
     }
 

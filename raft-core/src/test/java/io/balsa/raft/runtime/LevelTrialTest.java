@@ -11,7 +11,7 @@ import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.cluster.ChangeRefusal;
-import io.balsa.raft.runtime.state.UnpausedTrial;
+import io.balsa.raft.runtime.machine.UnpausedTrial;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

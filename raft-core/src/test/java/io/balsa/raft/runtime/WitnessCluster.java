@@ -8,7 +8,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.agent.NodeParts;
-import io.balsa.raft.runtime.state.NoApplication;
+import io.balsa.raft.runtime.machine.NoApplication;
 import io.balsa.raft.storage.ForwardingStorage;
 import io.balsa.raft.storage.Storage;
 import java.time.Duration;

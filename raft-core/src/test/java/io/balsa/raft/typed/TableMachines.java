@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateContents;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.call.Call;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -80,11 +80,11 @@ final class TableMachines {
     }
 
     static void inCommand(Runnable change) {
-        ApplyScope.enter(1);
+        Call.ofCommand(1).enter();
         try {
             change.run();
         } finally {
-            ApplyScope.leave();
+            Call.leave(Call.NONE);
         }
     }
 

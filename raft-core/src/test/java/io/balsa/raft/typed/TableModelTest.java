@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.SnapshotWriter;
-import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.typed.TableMachines.Bare;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -93,11 +93,11 @@ class TableModelTest {
 
     private void apply(int level, Runnable body) {
         machine.next = body;
-        ApplyScope.enter(level);
+        Call.ofCommand(level).enter();
         try {
             machine.apply(new Command(1, 1, ByteBuffer.allocate(0)));
         } finally {
-            ApplyScope.leave();
+            Call.leave(Call.NONE);
         }
     }
 

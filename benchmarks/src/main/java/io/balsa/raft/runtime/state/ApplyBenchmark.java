@@ -5,6 +5,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -45,7 +46,7 @@ public class ApplyBenchmark {
     private int payload = 1;
 
     private final ReplicatedState state = new ReplicatedState(
-            new Echo(),
+            new Application(new Echo()),
             new ResultHashes(RaftConfig.defaults().divergenceInterval(), new Quarantine(1), hash -> {}),
             SupportedLevels.DEFAULT,
             SessionLimits.STANDARD);

@@ -14,6 +14,7 @@ import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.ReplyDecoder;
 import io.balsa.raft.remote.protocol.ResultWithHistory;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.EntryKind;
@@ -91,7 +92,7 @@ public class RemotePathBenchmark {
     private static final class Replicas implements Environment {
         private final Queue<Runnable> tasks = new ArrayDeque<>();
         private final List<ReplicatedState> states = Stream.generate(() -> new ReplicatedState(
-                        new Idle(),
+                        new Application(new Idle()),
                         new ResultHashes(RaftConfig.defaults().divergenceInterval(), new Quarantine(1), hash -> {}),
                         SupportedLevels.DEFAULT,
                         SessionLimits.STANDARD))

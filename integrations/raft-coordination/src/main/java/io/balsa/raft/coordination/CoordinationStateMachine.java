@@ -6,11 +6,11 @@ import io.balsa.raft.QueryHandler;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateContents;
 import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.coordination.Tables.KeyRow;
 import io.balsa.raft.coordination.Tables.LeaseRow;
 import io.balsa.raft.coordination.Tables.RequestRow;
 import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.telemetry.Measured;
 import io.balsa.raft.runtime.telemetry.StateMeter;
 import java.io.IOException;
@@ -113,7 +113,7 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
     }
 
     private Reply endRenewals(Operation.EndRenewals end, long time) {
-        if (!LibraryFeature.LEASE_REVOCATION.isActiveAt(ApplyScope.libraryLevel())) {
+        if (!Call.current().isEntryWith(LibraryFeature.LEASE_REVOCATION)) {
             return Reply.of(Status.MALFORMED); // the result on a replica that does not know the command
         }
         LeaseRow lease = tables.lease(end.lease());

@@ -3,9 +3,9 @@ package io.balsa.raft.coordination;
 import static io.balsa.raft.coordination.CoordinationStateMachineTest.bytesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.call.Call;
 import io.balsa.raft.coordination.Operation.Acquire;
 import io.balsa.raft.coordination.Operation.EndRenewals;
-import io.balsa.raft.runtime.state.ApplyScope;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
@@ -87,11 +87,11 @@ class RevocationTest {
     }
 
     static Reply atLevel(int libraryLevel, Supplier<Reply> command) {
-        ApplyScope.enter(libraryLevel);
+        Call.ofCommand(libraryLevel).enter();
         try {
             return command.get();
         } finally {
-            ApplyScope.leave();
+            Call.leave(Call.NONE);
         }
     }
 

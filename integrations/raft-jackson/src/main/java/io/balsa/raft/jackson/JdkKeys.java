@@ -1,9 +1,8 @@
 package io.balsa.raft.jackson;
 
+import io.balsa.raft.call.Call;
 import io.balsa.raft.jackson.KeyReaders.OriginalKeys;
 import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ValueFormat;
 import java.time.YearMonth;
 import java.util.Arrays;
 import java.util.Locale;
@@ -58,11 +57,10 @@ final class JdkKeys extends KeyDeserializer {
 
     /** A group that has the stable format before its level implies it is new, and has met no earlier release (ADR 96). */
     private static boolean appliesBesideEarlierReleases() {
-        int level = ApplyScope.libraryLevel();
-        return level > ApplyScope.OUTSIDE
-                && !LibraryFeature.EXACT_KEYS.isActiveAt(level)
-                && (!ApplyScope.valueFormat().isStable()
-                        || ValueFormat.at(level).isStable());
+        Call call = Call.current();
+        return call.isEntry()
+                && !call.isEntryWith(LibraryFeature.EXACT_KEYS)
+                && (!call.format().isStable() || call.isEntryWith(LibraryFeature.STABLE_VALUES));
     }
 
     /** Jackson takes the script and the extensions, which follow the {@code #} of {@link Locale#toString}, for a variant. */

@@ -1,6 +1,6 @@
 package io.balsa.raft.jackson;
 
-import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.call.Call;
 import java.io.StringWriter;
 import java.util.Iterator;
 import java.util.Objects;
@@ -52,7 +52,7 @@ final class KeyWriters extends ValueSerializerModifier {
 
         /** The style of a snapshot that this thread writes. */
         static Style ofSnapshot() {
-            return ApplyScope.valueFormat().isStable() ? STABLE : UNAMBIGUOUS;
+            return Call.current().format().isStable() ? STABLE : UNAMBIGUOUS;
         }
     }
 

@@ -1,6 +1,6 @@
 package io.balsa.raft.jackson;
 
-import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.call.Call;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationContext;
@@ -19,7 +19,7 @@ final class UnknownNulls extends DeserializationProblemHandler {
             DeserializationContext context, JsonParser in, ValueDeserializer<?> reader, Object owner, String name) {
         if (!in.hasToken(JsonToken.VALUE_NULL)
                 || !context.isEnabled(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                || !ApplyScope.isRestoring()) {
+                || !Call.current().isRestore()) {
             return false;
         }
         // Jackson asks the newest handler first, but one of the application's may give the property a meaning.
@@ -29,7 +29,7 @@ final class UnknownNulls extends DeserializationProblemHandler {
                 return true;
             }
         }
-        ApplyScope.countIgnoredField();
+        Call.countIgnoredField();
         return true;
     }
 }

@@ -8,8 +8,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.fixtures.nodes.Nodes;
-import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.nio.file.Files;
@@ -68,15 +68,15 @@ final class AddedComponentTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {ApplyScope.OUTSIDE, 2, 3})
+    @ValueSource(ints = {Scopes.OUTSIDE, 2, 3})
     void aStoredKeyKeepsItsBytes(int level) {
-        ApplyScope.enter(level);
+        Call.ofCommand(level).enter();
         try {
             assertThat(JacksonCodec.of(New.class).encode(new New("ann", Optional.empty(), OptionalLong.empty())))
                     .asString(UTF_8)
                     .isEqualTo("{\"account\":\"ann\",\"memo\":null,\"limit\":null}");
         } finally {
-            ApplyScope.leave();
+            Call.leave(Call.NONE);
         }
     }
 

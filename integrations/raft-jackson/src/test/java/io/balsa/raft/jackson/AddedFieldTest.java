@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.raft.call.Call;
+import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.fixtures.CapturedLog;
-import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ValueFormat;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.StateTable;
@@ -88,7 +88,7 @@ final class AddedFieldTest {
         assertThatThrownBy(() -> rolledBack.restore(snapshotOf(set, JacksonCodec.of(New.class))))
                 .hasMessageContaining("memo");
 
-        assertThat(ApplyScope.isRestoring()).isFalse();
+        assertThat(Call.current().isRestore()).isFalse();
     }
 
     @Test
@@ -223,12 +223,7 @@ final class AddedFieldTest {
     }
 
     private static <T> T inRestore(Supplier<T> call) {
-        ApplyScope.beginRestore();
-        try {
-            return call.get();
-        } finally {
-            ApplyScope.endRestore();
-        }
+        return Call.current().restoring().run(call);
     }
 
     private static <T> T inCommand(Supplier<T> call) {

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Levels;
-import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ValueFormat;
+import io.balsa.raft.call.Call;
+import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.lang.reflect.Field;
@@ -69,12 +69,7 @@ final class CodecComparison {
     void run(int count) {
         for (int done = 0; done < count; ) {
             int level = inputs.any(
-                    ApplyScope.OUTSIDE,
-                    ApplyScope.OUTSIDE,
-                    ApplyScope.SNAPSHOT,
-                    ApplyScope.SNAPSHOT_WRITER,
-                    1,
-                    Levels.LATEST_LIBRARY);
+                    Scopes.OUTSIDE, Scopes.OUTSIDE, Scopes.SNAPSHOT, Scopes.SNAPSHOT_WRITER, 1, Levels.LATEST_LIBRARY);
             done += Scopes.within(level, inputs.any(ValueFormat.ORIGINAL, ValueFormat.STABLE), this::compareOneValue);
         }
     }
@@ -127,9 +122,8 @@ final class CodecComparison {
     }
 
     private static Object outcome(Codec<Object> codec, Function<Codec<Object>, Object> call) {
-        ApplyScope.enter(
-                ApplyScope.libraryLevel(),
-                ApplyScope.valueFormat()); // a snapshot's checks depend on what it has written
+        Call scope = Call.NONE.enter();
+        scope.enter(); // a snapshot's checks depend on what it has written
         try {
             return call.apply(codec);
         } catch (RuntimeException e) {

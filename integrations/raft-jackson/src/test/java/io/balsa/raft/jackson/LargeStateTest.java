@@ -9,10 +9,9 @@ import com.fasterxml.jackson.annotation.JsonIdentityReference;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
+import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.jackson.LossyValuesTest.Case;
 import io.balsa.raft.jackson.UserTypes.Sample;
-import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ValueFormat;
 import io.balsa.raft.typed.Codec;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -118,7 +117,7 @@ final class LargeStateTest {
         CREATED.set(0);
 
         Scopes.within(
-                ApplyScope.SNAPSHOT_WRITER,
+                Scopes.SNAPSHOT_WRITER,
                 ValueFormat.STABLE,
                 () -> accounts.stream().map(codec::encode).toList());
 

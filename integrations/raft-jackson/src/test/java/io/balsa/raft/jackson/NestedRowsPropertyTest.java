@@ -6,7 +6,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.balsa.raft.Levels;
-import io.balsa.raft.runtime.state.ValueFormat;
+import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.table.RowLoss;
 import io.balsa.raft.typed.Codec;
 import java.math.BigDecimal;

@@ -3,9 +3,9 @@ package io.balsa.raft.jackson;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.call.Call;
 import io.balsa.raft.jackson.UserTypes.Name;
 import io.balsa.raft.jackson.UserTypes.Sample;
-import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.util.List;
@@ -35,13 +35,13 @@ final class ReleasedBytesTest {
 
     @AfterEach
     void leave() {
-        ApplyScope.leave();
+        Call.leave(Call.NONE);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void everyFactoryWritesTheReleasedBytes(int level) {
-        ApplyScope.enter(level);
+        Call.ofCommand(level).enter();
 
         List<Long> checksums =
                 codecs().stream().map(ReleasedBytesTest::checksum).toList();
@@ -57,9 +57,9 @@ final class ReleasedBytesTest {
 
     @Test
     void aResultChangesAtLevel3() {
-        ApplyScope.enter(2);
+        Call.ofCommand(2).enter();
         byte[] before = RECEIPTS.results().encode(RECEIPT);
-        ApplyScope.enter(3);
+        Call.ofCommand(3).enter();
         byte[] after = RECEIPTS.results().encode(RECEIPT);
 
         assertThat(before).asString(UTF_8).isEqualTo("{\"balances\":{\"Name[text=ann]\":5},\"memo\":null}");
@@ -76,7 +76,7 @@ final class ReleasedBytesTest {
 
     @Test
     void aLossyValueDoesNotStopACommand() {
-        ApplyScope.enter(3);
+        Call.ofCommand(3).enter();
 
         assertThat(JacksonCodec.of(Object.class).encode(5L)).asString(UTF_8).isEqualTo("5");
     }

@@ -1,8 +1,8 @@
 package io.balsa.raft.jackson;
 
 import io.balsa.raft.Levels;
-import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ValueFormat;
+import io.balsa.raft.call.Call;
+import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.typed.Codec;
 import java.util.List;
 import java.util.function.Supplier;
@@ -10,24 +10,30 @@ import java.util.function.Supplier;
 /** Calls codecs as a node does. */
 final class Scopes {
 
+    // These stand in place of the library level of a command.
+    static final int OUTSIDE = 0;
+    static final int SNAPSHOT = -1;
+    static final int SNAPSHOT_WRITER = -2;
+
     static final List<ValueFormat> FORMATS = List.of(ValueFormat.ORIGINAL, ValueFormat.STABLE);
 
     private Scopes() {}
 
     static <T> T within(int level, ValueFormat format, Supplier<T> call) {
-        ApplyScope.enter(level, format);
-        try {
-            return call.get();
-        } finally {
-            ApplyScope.leave();
-        }
+        Call context = switch (level) {
+            case OUTSIDE -> Call.of(Call.Kind.QUERY, format, Call.NO_LEVEL);
+            case SNAPSHOT -> Call.of(Call.Kind.CAPTURE, format, Call.NO_LEVEL);
+            case SNAPSHOT_WRITER -> Call.of(Call.Kind.WRITE, format, Call.NO_LEVEL);
+            default -> Call.of(Call.Kind.COMMAND, format.withLevel(level), Call.NO_LEVEL);
+        };
+        return context.run(call);
     }
 
     /** Runs the check on a plain thread, and with each format in a snapshot, its writer, a query and a command of each level. */
     static void everywhere(Runnable check) {
         check.run();
         for (ValueFormat format : FORMATS) {
-            for (int level = ApplyScope.SNAPSHOT_WRITER; level <= Levels.LATEST_LIBRARY; level++) {
+            for (int level = SNAPSHOT_WRITER; level <= Levels.LATEST_LIBRARY; level++) {
                 within(level, format, () -> {
                     check.run();
                     return true;
@@ -37,6 +43,6 @@ final class Scopes {
     }
 
     static <T> byte[] snapshot(Codec<T> codec, T state) {
-        return within(ApplyScope.SNAPSHOT, ValueFormat.STABLE, () -> codec.encode(state));
+        return within(SNAPSHOT, ValueFormat.STABLE, () -> codec.encode(state));
     }
 }

@@ -1,9 +1,9 @@
 package io.balsa.raft.jackson;
 
+import static io.balsa.raft.call.ValueFormat.ORIGINAL;
+import static io.balsa.raft.call.ValueFormat.STABLE;
+import static io.balsa.raft.jackson.Scopes.OUTSIDE;
 import static io.balsa.raft.jackson.Scopes.within;
-import static io.balsa.raft.runtime.state.ApplyScope.OUTSIDE;
-import static io.balsa.raft.runtime.state.ValueFormat.ORIGINAL;
-import static io.balsa.raft.runtime.state.ValueFormat.STABLE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

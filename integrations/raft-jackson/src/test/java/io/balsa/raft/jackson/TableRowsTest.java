@@ -3,8 +3,8 @@ package io.balsa.raft.jackson;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ValueFormat;
+import io.balsa.raft.call.Call;
+import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.StateTable;
@@ -140,11 +140,11 @@ class TableRowsTest {
         }
 
         void putInCommand(long key, V value) {
-            ApplyScope.enter(5);
+            Call.ofCommand(5).enter();
             try {
                 rows.put(key, value);
             } finally {
-                ApplyScope.leave();
+                Call.leave(Call.NONE);
             }
         }
 

@@ -1,10 +1,10 @@
 package io.balsa.raft.jackson;
 
+import static io.balsa.raft.call.ValueFormat.ORIGINAL;
+import static io.balsa.raft.call.ValueFormat.STABLE;
 import static io.balsa.raft.jackson.RoundTripPropertyTest.assertSame;
+import static io.balsa.raft.jackson.Scopes.OUTSIDE;
 import static io.balsa.raft.jackson.Scopes.within;
-import static io.balsa.raft.runtime.state.ApplyScope.OUTSIDE;
-import static io.balsa.raft.runtime.state.ValueFormat.ORIGINAL;
-import static io.balsa.raft.runtime.state.ValueFormat.STABLE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -16,7 +16,6 @@ import io.balsa.raft.jackson.UserTypes.Name;
 import io.balsa.raft.jackson.UserTypes.PlainKeys;
 import io.balsa.raft.jackson.UserTypes.RecordKeys;
 import io.balsa.raft.jackson.UserTypes.Sample;
-import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.typed.Codec;
 import java.time.LocalDate;
 import java.util.Map;
@@ -107,7 +106,7 @@ final class ValueFormatPropertyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {ApplyScope.SNAPSHOT, ApplyScope.SNAPSHOT_WRITER})
+    @ValueSource(ints = {Scopes.SNAPSHOT, Scopes.SNAPSHOT_WRITER})
     void anUpgradedGroupRestoresItsSnapshots(int scope) {
         forEachSample((seed, value) -> {
             byte[] snapshot = within(scope, ORIGINAL, () -> VALUES.encode(value));

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.RecordChanges;
-import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ChangeScope;
+import io.balsa.raft.call.Call;
+import io.balsa.raft.runtime.machine.ChangeScope;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +40,7 @@ final class RocksFailedCommandsTest {
 
     @AfterEach
     void close() {
-        ApplyScope.leave();
+        Call.leave(Call.NONE);
         machine.close();
     }
 
@@ -90,7 +90,7 @@ final class RocksFailedCommandsTest {
     @ValueSource(ints = {5, 6})
     void failuresCommitsAndRestartsAgreeWithAModel(int level) {
         open();
-        ApplyScope.enter(level);
+        Call.ofCommand(level).enter();
         Map<Byte, Byte> committed = new TreeMap<>();
 
         for (int step = 1; step <= 1_500; step++) {

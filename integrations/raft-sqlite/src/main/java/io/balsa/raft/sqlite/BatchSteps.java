@@ -1,7 +1,7 @@
 package io.balsa.raft.sqlite;
 
 import io.balsa.raft.CommandFailedException;
-import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.call.Call;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,14 +15,14 @@ final class BatchSteps {
         void run() throws SQLException;
     }
 
-    private record Step(ApplyScope.Saved scope, Change change) {}
+    private record Step(Call call, Change change) {}
 
     private final List<Step> steps = new ArrayList<>();
     private boolean incomplete;
     private boolean repeating;
 
     void add(Change change) {
-        steps.add(new Step(ApplyScope.save(), change));
+        steps.add(new Step(Call.current(), change));
     }
 
     /** Returns whether the change was a step. */
@@ -36,21 +36,21 @@ final class BatchSteps {
 
     /** Runs each change at the levels of its first run. */
     void repeat() throws SQLException {
-        ApplyScope.Saved outer = ApplyScope.save();
+        Call outer = Call.current();
         List<Step> undone = List.copyOf(steps);
         steps.clear();
         incomplete = true;
         repeating = true;
         try {
             for (Step step : undone) {
-                step.scope().enter();
+                step.call().enter();
                 step.change().run();
             }
         } catch (CommandFailedException e) { // the node would take it for the current command's, and go on
             throw new SQLException("an earlier command of the batch failed when it was repeated", e);
         } finally {
             repeating = false;
-            outer.enter();
+            Call.leave(outer);
         }
         incomplete = false;
     }

@@ -1,8 +1,8 @@
 package io.balsa.raft.sqlite;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.sqlite.guard.PageLimit;
 import io.balsa.raft.sqlite.guard.ProgramGuard;
 import io.balsa.raft.sqlite.guard.ReplicatedRandom;
@@ -55,7 +55,7 @@ final class CheckedConnection implements AutoCloseable {
         }
 
         static Work<Long> ofAdvance(TimedSqliteCommands commands, long now) {
-            long index = ApplyScope.timeIndex();
+            long index = Call.current().timeIndex();
             return new Work<>(Scope.COMMAND, () -> origin('T', index, now, new byte[0]), OptionalLong.of(now), db -> {
                 commands.advance(db, now);
                 return now;
@@ -158,7 +158,7 @@ final class CheckedConnection implements AutoCloseable {
 
     /** A schema that earlier commands created is in the log, so refusing it would stop every node for good. */
     void becomeStrict(long seed) throws SQLException {
-        boolean compiles = LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel());
+        boolean compiles = Call.current().isEntryWith(LibraryFeature.SQL_PROGRAM_CHECKS);
         Optional<Hazard> fatal = compiles ? Optional.empty() : Strictness.fatalInSchema(db);
         if (fatal.isPresent()) {
             strictness.warn("it does not become strict, because " + fatal.get());
@@ -177,7 +177,7 @@ final class CheckedConnection implements AutoCloseable {
 
     /** Called before a work that writes in a batch. */
     void prepare() throws SQLException {
-        int level = ApplyScope.libraryLevel();
+        int level = Call.current().entryLevel();
         if (LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(level)) {
             programs.prepare();
         } else if (strictness.isStrict() && programs.hasTemporaryTables()) {
@@ -192,11 +192,10 @@ final class CheckedConnection implements AutoCloseable {
         failingWrites = 0;
         lostTransaction = false;
         // No level is known during initialize, where SQLite's own random() could only make replicas differ.
-        if (work.scope() == Scope.INITIALIZE || LibraryFeature.SQL_EXACT_GUARDS.isActiveAt(ApplyScope.libraryLevel())) {
+        if (work.scope() == Scope.INITIALIZE || Call.current().isEntryWith(LibraryFeature.SQL_EXACT_GUARDS)) {
             functions.replaceOverloaded();
         }
-        WorkGuard guard =
-                new WorkGuard(work.scope(), LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel()));
+        WorkGuard guard = new WorkGuard(work.scope(), Call.current().isEntryWith(LibraryFeature.SQL_PROGRAM_CHECKS));
         if (guard.enforcesPrograms) {
             pageLimit.lift();
         }
@@ -238,7 +237,7 @@ final class CheckedConnection implements AutoCloseable {
             Sql.step(release);
             holdsSavepoint = false;
         }
-        if (LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel())) {
+        if (Call.current().isEntryWith(LibraryFeature.SQL_PROGRAM_CHECKS)) {
             programs.settle(hasVirtualTables);
         } else {
             programs.forget();
@@ -302,7 +301,7 @@ final class CheckedConnection implements AutoCloseable {
     private boolean wouldCascade(Hazard hazard) {
         return rules.foreignKeys()
                 && hazard.name().equals("PRAGMA foreign_keys")
-                && LibraryFeature.SQL_FOREIGN_KEY_CHECK.isActiveAt(ApplyScope.libraryLevel());
+                && Call.current().isEntryWith(LibraryFeature.SQL_FOREIGN_KEY_CHECK);
     }
 
     private Verdict cachedVerdict(String sql) {

@@ -1,6 +1,6 @@
 package io.balsa.raft.sqlite;
 
-import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.sqlite.CheckedConnection.Work;
 import io.balsa.raft.sqlite.guard.DeferredKeys;
 import io.balsa.raft.sqlite.guard.ProgramGuard;
@@ -161,8 +161,8 @@ final class LateChecks {
 
     private <T> T attempt(Work<T> work) throws SQLException {
         transaction.prepare();
-        if (libraryLevel != ApplyScope.libraryLevel()) {
-            libraryLevel = ApplyScope.libraryLevel();
+        if (libraryLevel != Call.current().entryLevel()) {
+            libraryLevel = Call.current().entryLevel();
             keepTransaction(); // a connection cannot return to the functions of a lower level
         }
         if (scannedSchema != programs.schemaChanges() || rowIds.isStale()) {

@@ -4,7 +4,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.CorruptStateException;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.cleanup.Cleanup;
-import io.balsa.raft.runtime.state.UnpausedTrial;
+import io.balsa.raft.runtime.machine.UnpausedTrial;
 import io.balsa.raft.sqlite.integrity.IntegrityCheck;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection;
 import io.balsa.raft.sqlite.jdbc.Sqlite;

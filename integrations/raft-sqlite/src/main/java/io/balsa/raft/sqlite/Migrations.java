@@ -1,8 +1,9 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.call.Call;
+import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.cleanup.Cleanup;
 import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.sqlite.CheckedConnection.Work;
 import io.balsa.raft.sqlite.guard.RandomRowIds;
 import io.balsa.raft.sqlite.guard.Strictness;
@@ -43,7 +44,7 @@ final class Migrations {
      */
     static void run(Connector connector, Path file, Path copy, int level, SqliteMigration migration)
             throws SQLException {
-        if (!LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel())) {
+        if (!Call.current().isEntryWith(LibraryFeature.SQL_PROGRAM_CHECKS)) {
             runBelowLevel4(connector, file, level, migration);
             return;
         }
@@ -75,7 +76,6 @@ final class Migrations {
      */
     private static void runBelowLevel4(Connector connector, Path file, int level, SqliteMigration migration)
             throws SQLException {
-        int libraryLevel = ApplyScope.libraryLevel();
         try (CheckedConnection connection = connector.connect(file)) {
             Commits commits = new Commits();
             connection.db().addCommitListener(commits);
@@ -88,11 +88,13 @@ final class Migrations {
                 }
             }
         }
-        ApplyScope.enter(LibraryFeature.SQL_PROGRAM_CHECKS.level());
+        Call outer = Call.ofCommand(LibraryFeature.SQL_PROGRAM_CHECKS.level()).enter();
         try (CheckedConnection connection = connector.connect(file)) {
             attempt(connection, level, migration);
         } finally {
-            ApplyScope.enter(libraryLevel);
+            // The further migrations of this activation get the level's default format, as in the releases that wrote
+            // such logs.
+            Call.leave(outer.isEntry() ? outer.withFormat(ValueFormat.at(outer.entryLevel())) : outer);
         }
     }
 
@@ -100,12 +102,11 @@ final class Migrations {
             throws SQLException {
         GuardedConnection db = connection.db();
         // One activation may pass several levels, and a migration finds the schema of its own.
-        ApplyScope.Saved outer =
-                new ApplyScope.Saved(ApplyScope.libraryLevel(), ApplyScope.valueFormat(), level).enter();
+        Call outer = Call.current().withApplicationLevel(level).enter();
         try {
             connection.run(Work.ofLevel(Scope.MIGRATION, level, migration));
         } finally {
-            outer.enter();
+            Call.leave(outer);
         }
         if (db.isClosed()) {
             throw new SQLException("the migration to level " + level + " closed its connection");

@@ -3,8 +3,8 @@ package io.balsa.raft.sqlite;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.sqlite.CheckedConnection.Work;
 import io.balsa.raft.sqlite.guard.Strictness;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection;
@@ -196,7 +196,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
             }
             if (failure.isEmpty()
                     || unsettled == null
-                    || !(rolledBack || LibraryFeature.FAILED_COMMANDS.isActiveAt(ApplyScope.libraryLevel()))) {
+                    || !(rolledBack || Call.current().isEntryWith(LibraryFeature.FAILED_COMMANDS))) {
                 throw e;
             }
             undo(unsettled);
@@ -243,7 +243,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
         if (work == null || rolledBack) {
             return;
         }
-        ApplyScope.Saved outer = work.scope.enter();
+        Call outer = work.call.enter();
         try {
             if (lateChecks == null) {
                 checked.settle();
@@ -252,7 +252,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
             }
             steps.add(work);
         } finally {
-            outer.enter();
+            Call.leave(outer);
         }
     }
 
@@ -274,7 +274,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     }
 
     private boolean mayRecover(LibraryFeature feature) {
-        return feature.isActiveAt(ApplyScope.libraryLevel()) && !committed && !steps.areIncomplete();
+        return Call.current().isEntryWith(feature) && !committed && !steps.areIncomplete();
     }
 
     /** Throws {@code full} unless the ids have run out, because no other replica repeats a work that met a full disk here. */
@@ -301,7 +301,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     private <T> T writeChecked(Work<T> work) throws SQLException {
         reconnectIfSpent();
         begin();
-        if (LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel())) {
+        if (Call.current().isEntryWith(LibraryFeature.SQL_PROGRAM_CHECKS)) {
             if (lateChecks == null) {
                 lateChecks = new LateChecks(checked, this);
             }
@@ -319,8 +319,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     @Override
     public void prepare() throws SQLException {
         reconnectIfSpent();
-        checked.programs()
-                .guardIds(suspectsIds || !LibraryFeature.SQL_EXACT_GUARDS.isActiveAt(ApplyScope.libraryLevel()));
+        checked.programs().guardIds(suspectsIds || !Call.current().isEntryWith(LibraryFeature.SQL_EXACT_GUARDS));
         checked.prepare();
     }
 
@@ -399,7 +398,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     /** Switches to strict rules, unless the application's setup already broke one. */
     void becomeStrict(long seed) throws SQLException {
         keepPartialWrites();
-        Optional<Hazard> hazard = strictness.foundInSetup(ApplyScope.libraryLevel());
+        Optional<Hazard> hazard = strictness.foundInSetup(Call.current().entryLevel());
         if (hazard.isPresent() && !strictness.isStrict()) {
             forceRebuild(); // so that the corrected application initializes the database again
             throw Strictness.refusal(hazard.get());
@@ -503,7 +502,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     /** A work that has thrown. As a step of the batch, it must throw in the same way again. */
     private final class ThrownWork implements BatchSteps.Change {
 
-        private final ApplyScope.Saved scope = ApplyScope.save();
+        private final Call call = Call.current();
         private final Work<?> work;
         private final Exception exception;
 

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
-import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.UndoOffer;
+import io.balsa.raft.call.Call;
+import io.balsa.raft.runtime.machine.UndoOffer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -45,12 +45,12 @@ final class ClosedStatementTest {
 
     @BeforeEach
     void enterLevel() {
-        ApplyScope.enter(5);
+        Call.ofCommand(5).enter();
     }
 
     @AfterEach
     void leaveLevel() {
-        ApplyScope.leave();
+        Call.leave(Call.NONE);
     }
 
     @ParameterizedTest
@@ -98,7 +98,7 @@ final class ClosedStatementTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 4, 5})
     void onlyAnExceptionThatReachesTheNodeUndoesTheCommandWhereverBatchesEnd(int libraryLevel) {
-        ApplyScope.enter(libraryLevel);
+        Call.ofCommand(libraryLevel).enter();
         try (SqliteStateMachine machine = machine(NEXT_ROW)) {
             List<Runnable> commands = List.of(
                     () -> assertThatThrownBy(() -> run(machine, MISMATCH)).isInstanceOf(IllegalArgumentException.class),

@@ -4,7 +4,7 @@ import static io.balsa.raft.sqlite.Script.query;
 import static io.balsa.raft.sqlite.Script.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.call.Call;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -34,12 +34,12 @@ final class ExactGuardsTest {
 
     @BeforeEach
     void enterLevel() {
-        ApplyScope.enter(5);
+        Call.ofCommand(5).enter();
     }
 
     @AfterEach
     void leaveLevel() {
-        ApplyScope.leave();
+        Call.leave(Call.NONE);
     }
 
     @Test
@@ -62,9 +62,9 @@ final class ExactGuardsTest {
     @Test
     void eachCommandOfARepeatedBatchKeepsTheRowsOfItsLevel() {
         try (SqliteStateMachine machine = STEPS.strict(file())) {
-            ApplyScope.enter(4);
+            Call.ofCommand(4).enter();
             run(machine, CHAIN);
-            ApplyScope.enter(5);
+            Call.ofCommand(5).enter();
             run(machine, CHAIN);
             assertThat(query(machine, "SELECT a FROM t")).isEqualTo("0,0,0,0,4,5");
 
@@ -90,11 +90,11 @@ final class ExactGuardsTest {
 
     @Test
     void anOverloadHidesTheClockOnlyAtLevelFour() {
-        ApplyScope.enter(4);
+        Call.ofCommand(4).enter();
         try (SqliteStateMachine machine = OVERLOADING.strict(file())) {
             assertThat(run(machine, "SELECT length(datetime('now'))")).isEqualTo("19");
 
-            ApplyScope.enter(5);
+            Call.ofCommand(5).enter();
 
             assertThat(run(machine, "SELECT length(datetime('now'))")).contains("refused: datetime('now')");
         }

@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.RecordChanges;
-import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.UndoOffer;
+import io.balsa.raft.call.Call;
+import io.balsa.raft.runtime.machine.UndoOffer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -62,12 +62,12 @@ final class FailedCommandTest {
 
     @BeforeEach
     void enterLevel() {
-        ApplyScope.enter(5);
+        Call.ofCommand(5).enter();
     }
 
     @AfterEach
     void leaveLevel() {
-        ApplyScope.leave();
+        Call.leave(Call.NONE);
     }
 
     @ParameterizedTest
@@ -112,11 +112,11 @@ final class FailedCommandTest {
     }
 
     private void aFailedCommandLeavesNoTraceAt(int libraryLevel, int code, String sql) {
-        ApplyScope.enter(Math.max(4, libraryLevel)); // a lower level would refuse to make this schema strict
+        Call.ofCommand(Math.max(4, libraryLevel)).enter(); // a lower level would refuse to make this schema strict
         String note = "INSERT INTO log VALUES (last_insert_rowid() + changes())";
         try (SqliteStateMachine strict = CARELESS.strict(directory.resolve(libraryLevel + "-strict.db"));
                 SqliteStateMachine upgraded = CARELESS.existing(directory.resolve(libraryLevel + "-upgraded.db"))) {
-            ApplyScope.enter(libraryLevel);
+            Call.ofCommand(libraryLevel).enter();
             for (SqliteStateMachine machine : List.of(strict, upgraded)) {
                 run(machine, note);
                 machine.commit(Script.POSITION);
@@ -147,7 +147,7 @@ final class FailedCommandTest {
             5 | SELECT json_object('odd')
             """)
     void otherErrorsStopTheNode(int libraryLevel, String sql) {
-        ApplyScope.enter(libraryLevel);
+        Call.ofCommand(libraryLevel).enter();
         try (SqliteStateMachine machine = CARELESS.strict(file())) {
             assertThatThrownBy(() -> run(machine, sql)).isInstanceOf(IllegalArgumentException.class);
             assertThat(UndoOffer.take(7)).isEmpty();
@@ -214,7 +214,7 @@ final class FailedCommandTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 4, 5})
     void aCaughtErrorKeepsItsPartialWritesWhereverBatchesEnd(int libraryLevel) {
-        ApplyScope.enter(libraryLevel);
+        Call.ofCommand(libraryLevel).enter();
         String duplicate = "; INSERT INTO t VALUES (1, 1), (2, 1)";
         try (SqliteStateMachine machine = CARELESS.existing(file())) {
             for (int commits = 0; commits < 32; commits++) {
@@ -244,7 +244,7 @@ final class FailedCommandTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 4, 5})
     void aWrapperMayQueryBeforeItPassesTheExceptionOn(int libraryLevel) {
-        ApplyScope.enter(libraryLevel);
+        Call.ofCommand(libraryLevel).enter();
         try (SqliteStateMachine machine = CARELESS.existing(file())) {
             run(machine, "INSERT INTO log VALUES (1)");
             runAndCatch(machine, "INSERT INTO log VALUES (2); SELECT json('{')");

@@ -5,7 +5,7 @@ import static io.balsa.raft.sqlite.Script.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RecordChanges;
-import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.call.Call;
 import java.nio.file.Path;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -154,7 +154,7 @@ final class FileLayoutTest {
             String actual = query(machine, select);
             assertThat(run(machine, select)).isEqualTo(actual);
         }
-        ApplyScope.enter(3);
+        Call.ofCommand(3).enter();
         try (SqliteStateMachine machine = PLAIN.strict(file())) {
             String actual = query(machine, select);
             assertThat(run(machine, select)).isEqualTo(actual);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Command;
-import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -128,7 +128,7 @@ final class LateChecksTest {
 
     @Test
     void levelThreeChecksNothing() {
-        ApplyScope.enter(3);
+        Call.ofCommand(3).enter();
         try (SqliteStateMachine machine = FAMILY.existing(file())) {
             assertThat(run(machine, "INSERT INTO child VALUES (1)")).isEmpty();
             assertThat(run(machine, "INSERT INTO parent VALUES (1), (MAX), (NULL)"))

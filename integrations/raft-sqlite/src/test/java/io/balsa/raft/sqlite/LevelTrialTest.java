@@ -5,8 +5,8 @@ import static io.balsa.raft.sqlite.Script.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.UnpausedTrial;
+import io.balsa.raft.call.Call;
+import io.balsa.raft.runtime.machine.UnpausedTrial;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -34,12 +34,12 @@ final class LevelTrialTest {
 
     @BeforeEach
     void enterLevel() {
-        ApplyScope.enter(5);
+        Call.ofCommand(5).enter();
     }
 
     @AfterEach
     void leaveLevel() {
-        ApplyScope.leave();
+        Call.leave(Call.NONE);
     }
 
     @ParameterizedTest

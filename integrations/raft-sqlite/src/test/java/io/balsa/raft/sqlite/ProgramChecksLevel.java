@@ -1,7 +1,7 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.call.Call;
 import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.state.ApplyScope;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -11,11 +11,11 @@ final class ProgramChecksLevel implements BeforeEachCallback, AfterEachCallback 
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        ApplyScope.enter(LibraryFeature.SQL_PROGRAM_CHECKS.level());
+        Call.ofCommand(LibraryFeature.SQL_PROGRAM_CHECKS.level()).enter();
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
-        ApplyScope.leave();
+        Call.leave(Call.NONE);
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.Command;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.RecordChanges;
-import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.sqlite.RandomProgram.Feature;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.io.ByteArrayInputStream;
@@ -67,7 +67,7 @@ final class SqliteDifferentialTest {
 
     @AfterEach
     void close() throws SQLException {
-        ApplyScope.leave();
+        Call.leave(Call.NONE);
         releaseLock();
         machine.close();
     }
@@ -106,7 +106,7 @@ final class SqliteDifferentialTest {
     }
 
     private void compare(long seed, Set<Feature> enabled, int strictPosition) throws Exception {
-        ApplyScope.enter(3 + Math.floorMod(seed, 3));
+        Call.ofCommand(3 + Math.floorMod(seed, 3)).enter();
         features = enabled;
         strictFrom = strictPosition;
         random = new Random(seed);

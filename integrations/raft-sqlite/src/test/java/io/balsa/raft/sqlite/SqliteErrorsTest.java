@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Command;
-import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -43,7 +43,7 @@ final class SqliteErrorsTest {
 
     @BeforeEach
     void enterLevel() {
-        ApplyScope.enter(level);
+        Call.ofCommand(level).enter();
     }
 
     /** Each {@code |} starts a statement, and {@code MAX} is the largest id. */
@@ -80,9 +80,9 @@ final class SqliteErrorsTest {
     @Test
     void anUpgradedTableGivesItsLastIdAndThenTakesExplicitOnes() {
         try (SqliteStateMachine machine = SHOP.existing(file())) {
-            ApplyScope.enter(3);
+            Call.ofCommand(3).enter();
             run(machine, "INSERT INTO orders VALUES (" + (Long.MAX_VALUE - 1) + ", 1)");
-            ApplyScope.enter(level);
+            Call.ofCommand(level).enter();
 
             String insert = "INSERT INTO orders DEFAULT VALUES RETURNING id";
             assertThat(run(machine, insert)).isEqualTo("" + Long.MAX_VALUE);
@@ -107,7 +107,7 @@ final class SqliteErrorsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 4})
     void errorsThatOnlyLookLocalFailTheStatement(int libraryLevel) throws IOException {
-        ApplyScope.enter(libraryLevel < 4 ? libraryLevel : level);
+        Call.ofCommand(libraryLevel < 4 ? libraryLevel : level).enter();
         Path text = Files.writeString(directory.resolve("text"), "not a database ".repeat(100));
         try (SqliteStateMachine machine = SHOP.existing(file())) {
             run(
@@ -132,7 +132,7 @@ final class SqliteErrorsTest {
         "4, INSERT INTO t DEFAULT VALUES"
     })
     void corruptionLeavesApplyAlthoughTheCommandCaughtIt(int libraryLevel, String sql) throws IOException {
-        ApplyScope.enter(libraryLevel < 4 ? libraryLevel : level);
+        Call.ofCommand(libraryLevel < 4 ? libraryLevel : level).enter();
         try (SqliteStateMachine machine = SHOP.existing(file())) {
             run(machine, "INSERT INTO t (a) VALUES (zeroblob(3000)), (zeroblob(3000)), (zeroblob(3000))");
             machine.commit(Script.POSITION);

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.ApplicationLevel;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.RecordChanges;
-import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,16 +150,16 @@ final class SqliteMigrationTest {
             }
         };
         try (SqliteStateMachine machine = application.existing(file())) {
-            ApplyScope.enter(3);
+            Call.ofCommand(3).enter();
             assertThatThrownBy(() -> machine.levelChanged(1, 2)).hasMessageContaining("SqliteCommands.migrations");
 
-            ApplyScope.enter(2);
+            Call.ofCommand(2).enter();
             machine.levelChanged(1, 2);
             assertThat(run(machine, "SELECT count(*) FROM orders"))
                     .as("as in earlier releases")
                     .isEqualTo("0");
         } finally {
-            ApplyScope.leave();
+            Call.leave(Call.NONE);
         }
     }
 
@@ -169,7 +169,7 @@ final class SqliteMigrationTest {
         Script application = inMigration
                 ? migrating(Map.of(2, db -> editSchema(db, "customers")))
                 : editingInLevelChanged("customers");
-        ApplyScope.enter(libraryLevel);
+        Call.ofCommand(libraryLevel).enter();
         try (SqliteStateMachine machine = application.strict(file())) {
             String insert = "INSERT INTO customers DEFAULT VALUES RETURNING name";
             assertThat(run(machine, insert)).isEqualTo("null");
@@ -177,9 +177,9 @@ final class SqliteMigrationTest {
             machine.levelChanged(1, 2);
 
             assertThat(run(machine, insert)).isEqualTo("anon");
-            assertThat(ApplyScope.libraryLevel()).isEqualTo(libraryLevel);
+            assertThat(Call.current().entryLevel()).isEqualTo(libraryLevel);
         } finally {
-            ApplyScope.leave();
+            Call.leave(Call.NONE);
         }
     }
 
@@ -212,11 +212,11 @@ final class SqliteMigrationTest {
 
     @Test
     void anEditOfTheAdaptersTablesIsNeverCommittedWithRecords() {
-        ApplyScope.enter(4);
+        Call.ofCommand(4).enter();
         try (SqliteStateMachine machine = editingInLevelChanged("balsa_records").strict(file())) {
             assertThatThrownBy(() -> machine.levelChanged(1, 2)).hasMessageContaining("changed Balsa's tables");
         } finally {
-            ApplyScope.leave();
+            Call.leave(Call.NONE);
         }
 
         assertThat(storedRecords()).containsOnlyKeys(1L);

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import io.balsa.raft.Command;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.RecordChanges;
-import io.balsa.raft.runtime.state.RestoreProgress;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.sqlite.copy.SqliteCapture;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
 import io.balsa.raft.storage.SnapshotFile;
@@ -257,12 +257,13 @@ final class SqliteStateMachineTest implements DatabaseUnderTest<SqliteStateMachi
                 capture.writeTo(snapshot);
             }
 
-            RestoreProgress.reportTo(
-                    () -> StackWalker.getInstance().forEach(frame -> reporters.add(frame.getMethodName())));
+            Call outer = Call.current()
+                    .reportingTo(() -> StackWalker.getInstance().forEach(frame -> reporters.add(frame.getMethodName())))
+                    .enter();
             try {
                 machine.restore(new ByteArrayInputStream(snapshot.toByteArray()));
             } finally {
-                RestoreProgress.end();
+                Call.leave(outer);
             }
         }
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.balsa.raft.Command;
-import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.testkit.conformance.DatabaseConformance;
 import io.balsa.raft.testkit.conformance.DatabaseUnderTest;
 import java.nio.ByteBuffer;
@@ -133,11 +133,11 @@ final class SqliteTimeTest implements DatabaseUnderTest<SqliteStateMachine> {
         };
         try (SqliteStateMachine machine = drawing.strict(file())) {
             for (long index : List.of(8L, 9L, 8L)) {
-                ApplyScope.enterTimeEntry(3, index);
+                Call.ofCommand(3).atTimeEntry(index).enter();
                 machine.advance(100);
             }
         } finally {
-            ApplyScope.leave();
+            Call.leave(Call.NONE);
         }
 
         assertThat(drawn.get(0)).isNotEqualTo(drawn.get(1)).isEqualTo(drawn.get(2));

@@ -3,12 +3,12 @@ package io.balsa.raft.runtime.apply;
 import io.balsa.raft.CorruptStateException;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.async.ThreadLevels;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.machine.Corruption;
 import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.runtime.state.ReplicatedState;
@@ -44,7 +44,7 @@ public final class Database {
         READY
     }
 
-    private final DurableStateMachine machine;
+    private final Application application;
     private final NodeParts parts;
     private final RecordJournal journal = new RecordJournal();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -56,8 +56,8 @@ public final class Database {
     private Optional<CorruptStateException> corruptAtOpen = Optional.empty();
 
     /** @param identity has the store id for a new store */
-    public Database(DurableStateMachine machine, NodeParts parts, NodeIdentity identity) {
-        this.machine = machine;
+    public Database(Application application, NodeParts parts, NodeIdentity identity) {
+        this.application = application;
         this.parts = parts;
         this.owner = identity;
     }
@@ -100,7 +100,7 @@ public final class Database {
     private Optional<SavedState> readRecords() {
         Map<Long, byte[]> records = new TreeMap<>();
         try {
-            machine.open(records::put);
+            application.openDatabase(records::put);
             return records.isEmpty() ? Optional.empty() : Optional.of(journal.read(records));
         } catch (RuntimeException e) {
             corruptAtOpen = Optional.of(Corruption.in(e).orElseThrow(() -> e));
@@ -255,7 +255,7 @@ public final class Database {
     /** Closes the state machine once. A failure is only logged: committed data is safe, and the node must finish stopping. */
     public void close() {
         if (!closed.getAndSet(true)) {
-            NodeParts.closeQuietly(parts.self(), "its database", machine);
+            NodeParts.closeQuietly(parts.self(), "its database", application::closeDatabase);
         }
     }
 
@@ -339,12 +339,11 @@ public final class Database {
                 return verify(loads);
             }
             if (phase == Phase.REBUILD) {
-                machine.clear();
+                application.clear();
                 onRestored();
                 return 1;
             }
             if (state.quarantine().isImposed() && !savedAsQuarantined) {
-                ThreadLevels.set(state.replicated().applicationLevel());
                 commit(); // records the quarantine
                 return 1;
             }
@@ -352,7 +351,7 @@ public final class Database {
         }
 
         private void clearWhileRunning() {
-            machine.clear();
+            application.clear();
             state.position().reset();
             state.replicated().reset();
             onRestored();
@@ -399,17 +398,16 @@ public final class Database {
 
         @Override
         public void commit() {
-            machine.commit(journal.update(capture()));
+            application.commit(journal.update(capture()));
             if (savedAsQuarantined) {
-                machine.flush(); // no write or snapshot follows that would flush it
+                application.flush(); // no write or snapshot follows that would flush it
             }
         }
 
         /** Commits fresh records after the data was restored or cleared. */
         @Override
         public void onRestored() {
-            ThreadLevels.set(state.replicated().applicationLevel());
-            machine.commit(journal.replace(capture()));
+            application.commit(journal.replace(capture()));
             becomeReady();
             rebuild.onReplaced();
         }

@@ -4,7 +4,6 @@ import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.SnapshotWriter;
-import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Waiters;
@@ -12,8 +11,6 @@ import io.balsa.raft.runtime.snapshot.ExportSink;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
-import io.balsa.raft.runtime.snapshot.StateSnapshots;
-import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.nio.file.Path;
@@ -26,7 +23,6 @@ import java.util.function.Consumer;
 /** Takes automatic and requested snapshots, one at a time: the apply thread captures, the snapshot agent writes. */
 public final class LocalSnapshots {
 
-    private final StateMachine stateMachine;
     private final ReplicatedState library;
     private final SnapshotTrigger trigger;
     private final SnapshotAgent writer;
@@ -46,13 +42,11 @@ public final class LocalSnapshots {
             Optional.empty(); // the future of the snapshot in progress
 
     public LocalSnapshots(
-            StateMachine stateMachine,
             ReplicatedState library,
             SnapshotTrigger trigger,
             SnapshotAgent writer,
             SnapshotPublisher publisher,
             Completer completer) {
-        this.stateMachine = stateMachine;
         this.library = library;
         this.trigger = trigger;
         this.writer = writer;
@@ -204,16 +198,9 @@ public final class LocalSnapshots {
 
     private Optional<SnapshotWriter> capture() {
         long startNanos = trigger.clock().nanoTime();
-        ApplyScope.enter(ApplyScope.SNAPSHOT, library.group().valueFormat());
-        try {
-            Optional<SnapshotWriter> view = StateSnapshots.capture(
-                            stateMachine, library.group().levels())
-                    .map(ScopedSnapshot::of);
-            slowCaptures.record(trigger.clock().nanoTime() - startNanos, publisher.log());
-            return isShared.getAsBoolean() ? view.map(StatelessSnapshot::new) : view;
-        } finally {
-            ApplyScope.leave();
-        }
+        Optional<SnapshotWriter> view = library.application().capture(isShared.getAsBoolean());
+        slowCaptures.record(trigger.clock().nanoTime() - startNanos, publisher.log());
+        return view;
     }
 
     private void failed(CompletableFuture<?> future, Exception failure) {

@@ -1,11 +1,9 @@
 package io.balsa.raft.runtime.apply;
 
-import io.balsa.raft.DurableStateMachine;
-import io.balsa.raft.FileSnapshots;
 import io.balsa.raft.SnapshotConfig;
-import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.machine.Application;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
@@ -52,11 +50,11 @@ public final class SnapshotTrigger {
         /** A whole database, which needs no replay after a restart. */
         DATABASE_COPY;
 
-        public static Kind of(StateMachine machine) {
-            if (machine instanceof DurableStateMachine database && database.takesFullSnapshots()) {
+        public static Kind of(Application application) {
+            if (application.takesFullSnapshots()) {
                 return DATABASE_COPY;
             }
-            return machine instanceof FileSnapshots ? INCREMENTAL : FULL;
+            return application.hasFileSnapshots() ? INCREMENTAL : FULL;
         }
     }
 

@@ -7,10 +7,10 @@ import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.async.SharedThreads;
 import io.balsa.raft.runtime.feature.watch.PendingWatch;
 import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.request.WrappedCalls;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -72,11 +72,7 @@ final class WrappedWatch extends CompletableFuture<Optional<byte[]>> implements 
         if (handler.isEmpty()) {
             return wrapper.query(policy, minIndex, query.clone());
         }
-        return wrapper.read(
-                policy,
-                minIndex,
-                () -> Objects.requireNonNull(handler.get().query(query.clone()), "the query handler returned null")
-                        .clone());
+        return wrapper.read(policy, minIndex, () -> Application.answerInRead(handler.get(), query.clone()));
     }
 
     private void awaitSignal(Duration maxWait) {

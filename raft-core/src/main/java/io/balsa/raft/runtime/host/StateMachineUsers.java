@@ -1,14 +1,7 @@
 package io.balsa.raft.runtime.host;
 
-import io.balsa.raft.DurableStateMachine;
-import io.balsa.raft.FileSnapshots;
-import io.balsa.raft.QueryHandler;
-import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.TimedStateMachine;
-import io.balsa.raft.async.ThreadLevels;
-import java.io.IOException;
-import java.io.OutputStream;
+import io.balsa.raft.runtime.machine.Application;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -43,7 +36,7 @@ final class StateMachineUsers {
         if (!register(group, machine)) {
             return false;
         }
-        if (showsState(machine)) { // calls the application, so no lock is held
+        if (new Application(machine).showsState()) { // calls the application, so no lock is held
             release(group);
             throw new IllegalArgumentException(
                     "group " + group + " was given a " + machine.getClass().getName()
@@ -65,39 +58,6 @@ final class StateMachineUsers {
         boolean isNew = !use.shared;
         use.shared = true;
         return isNew;
-    }
-
-    /** Queries and deadlines would expose the mixed state at once, so those state machines are asked before the group starts. */
-    private static boolean showsState(StateMachine machine) {
-        return machine instanceof DurableStateMachine
-                || (machine instanceof FileSnapshots files && files.capturesFiles())
-                || ((machine instanceof QueryHandler || machine instanceof TimedStateMachine)
-                        && hasSnapshotContent(machine));
-    }
-
-    /** The call may overlap the other group's apply thread, as every call of the second group would. */
-    private static boolean hasSnapshotContent(StateMachine machine) {
-        FirstByte sink = new FirstByte();
-        int outerLevel = ThreadLevels.set(1);
-        try (SnapshotWriter view = machine.snapshot().orElse(out -> {})) {
-            view.writeTo(sink);
-        } catch (IOException | RuntimeException stoppedOrFailed) {
-            // Only content proves state. A snapshot that fails for another reason is reported when a group takes one.
-        } finally {
-            ThreadLevels.set(outerLevel);
-        }
-        return sink.written;
-    }
-
-    /** Stops a snapshot at its first byte. */
-    private static final class FirstByte extends OutputStream {
-        private boolean written;
-
-        @Override
-        public void write(int value) throws IOException {
-            written = true;
-            throw new IOException("the snapshot has content");
-        }
     }
 
     synchronized void release(int group) {

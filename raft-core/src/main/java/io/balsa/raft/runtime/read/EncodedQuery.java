@@ -1,27 +1,25 @@
 package io.balsa.raft.runtime.read;
 
 import io.balsa.raft.QueryHandler;
-import java.util.Objects;
+import io.balsa.raft.runtime.machine.Application;
 import java.util.function.LongFunction;
 
 /** A query that uses nothing but a {@link QueryHandler}. It can therefore run on a view as well as on the apply thread. */
 public interface EncodedQuery<T> extends LongFunction<T> {
 
-    T runOn(QueryHandler handler);
+    T runOn(Application.View view);
 
     /** The query runs on this state machine unless it gets a view. The caller must not change the bytes afterwards. */
-    static EncodedQuery<byte[]> of(QueryHandler stateMachine, byte[] query) {
+    static EncodedQuery<byte[]> of(Application application, QueryHandler stateMachine, byte[] query) {
         return new EncodedQuery<>() {
             @Override
             public byte[] apply(long readIndex) {
-                return runOn(stateMachine);
+                return application.query(stateMachine, query);
             }
 
             @Override
-            public byte[] runOn(QueryHandler handler) {
-                byte[] answer = handler.query(query);
-                return Objects.requireNonNull(answer, "the query handler returned null")
-                        .clone();
+            public byte[] runOn(Application.View view) {
+                return view.query(query);
             }
         };
     }

@@ -8,8 +8,6 @@ import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.read.DueReads.Kind;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
-import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ValueFormat;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +18,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -160,7 +157,7 @@ final class PendingReads {
     }
 
     /** Readies the queries that are due at this index. Serves the other kinds of read at once, and returns their number. */
-    int onApplied(long appliedIndex, ValueFormat format, Runnable afterEach) {
+    int onApplied(long appliedIndex, Runnable afterEach) {
         int served = 0;
         for (DueReads due = waiting.peek();
                 due != null && due.index() <= appliedIndex && !stopped;
@@ -169,7 +166,7 @@ final class PendingReads {
                 ready.add(due);
             } else {
                 callbacks.begin();
-                serveNext(due, appliedIndex, format, () -> true);
+                serveNext(due, appliedIndex, () -> true);
                 afterEach.run();
                 callbacks.end(appliedIndex);
                 served++;
@@ -184,7 +181,7 @@ final class PendingReads {
     }
 
     /** Serves ready reads for one slice, and returns their number. A batch that outlasts the slice goes behind the others. */
-    int serve(long appliedIndex, ValueFormat format, ReadSlice slice) {
+    int serve(long appliedIndex, ReadSlice slice) {
         int served = 0;
         slice.begin();
         for (DueReads due = ready.peek(); due != null && !slice.isOver() && !stopped; due = ready.peek()) {
@@ -192,7 +189,7 @@ final class PendingReads {
             BooleanSupplier holds = lease == null ? () -> true : () -> lease.holdsAt(slice.afterQuery());
             callbacks.begin();
             while (due.next() != null && !slice.isOver() && !stopped) {
-                serveNext(due, appliedIndex, format, holds);
+                serveNext(due, appliedIndex, holds);
                 served++;
                 slice.afterRead();
             }
@@ -206,39 +203,24 @@ final class PendingReads {
     }
 
     /** @param holds checks the batch's lease after the query */
-    private void serveNext(DueReads due, long appliedIndex, ValueFormat format, BooleanSupplier holds) {
+    private void serveNext(DueReads due, long appliedIndex, BooleanSupplier holds) {
         callbacks.next();
         PendingRead<?> read = Objects.requireNonNull(due.next());
         if (read.future().isDone()) {
             read.onDone().run();
         } else if (!park.test(read)
                 && (views == null || !views.takeOver(appliedIndex, due.index(), read, due.lease()))) {
-            runQuery(read, due, format, holds);
+            runQuery(read, due, holds);
         }
         due.served();
     }
 
-    private <T> void runQuery(PendingRead<T> read, DueReads due, ValueFormat format, BooleanSupplier holds) {
-        if (!read.serveIf(inScope(read.query(), format), holds, due.index(), completer)) {
+    private <T> void runQuery(PendingRead<T> read, DueReads due, BooleanSupplier holds) {
+        if (!read.serveIf(read.query(), holds, due.index(), completer)) {
             due.lease().orElseThrow().lost(read);
         } else if (due.lease().isPresent()) {
             probe.onLeaseRead(due.index());
         }
-    }
-
-    /** The query looks keys up in the format in which the commands stored them. */
-    private static <T> LongFunction<T> inScope(LongFunction<T> query, ValueFormat format) {
-        if (format == ValueFormat.STABLE) {
-            return query;
-        }
-        return index -> {
-            ApplyScope.enter(ApplyScope.OUTSIDE, format);
-            try {
-                return query.apply(index);
-            } finally {
-                ApplyScope.leave();
-            }
-        };
     }
 
     boolean hasWork() {

@@ -6,12 +6,11 @@ import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.QueryThreads;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.machine.Corruption;
+import io.balsa.raft.runtime.machine.ViewCheck;
 import io.balsa.raft.runtime.request.Completer;
-import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.Quarantine;
-import io.balsa.raft.runtime.state.ReplicatedState;
-import io.balsa.raft.runtime.state.ViewCheck;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,11 +29,11 @@ final class QueryViews {
     /** While queries keep coming, each batch ends with a capture. After this long without a query, commands stop paying for views. */
     private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private record View(long index, long epoch, QueryHandler handler, ApplyScope.Saved scope) {}
+    private record View(long index, long epoch, Application.View state) {}
 
     private final NodeParts parts;
     private final Seams seams;
-    private final ReplicatedState replicated;
+    private final Application application;
     private final Quarantine quarantine;
     private final Reads.Owner apply;
     private final Reads reads;
@@ -54,14 +53,14 @@ final class QueryViews {
     QueryViews(
             NodeParts parts,
             Seams seams,
-            ReplicatedState replicated,
+            Application application,
             Quarantine quarantine,
             Reads.Owner apply,
             Reads reads,
             Completer completer) {
         this.parts = parts;
         this.seams = seams;
-        this.replicated = replicated;
+        this.application = application;
         this.quarantine = quarantine;
         this.reads = reads;
         this.apply = apply;
@@ -110,9 +109,9 @@ final class QueryViews {
     }
 
     private @Nullable View capture(long index) {
-        QueryHandler handler;
+        Application.View state;
         try {
-            handler = check.capture((QueryHandler) parts.stateMachine()).orElse(null);
+            state = application.captureView(check).orElse(null);
         } catch (Throwable e) { // a view only saves time, so the node can do without
             reads.onReadFailed(e);
             if (!hasWarned) {
@@ -121,7 +120,7 @@ final class QueryViews {
             }
             return null;
         }
-        return handler == null ? null : new View(index, epoch, handler, scopeOf(replicated));
+        return state == null ? null : new View(index, epoch, state);
     }
 
     private void warnOfSkippedWrapper() {
@@ -129,11 +128,6 @@ final class QueryViews {
                 .warn("runs queries on the apply thread, because a view would skip the query() of a wrapper or a proxy;"
                         + " let each wrapper's captureView() return a handler that does what its query() does, or"
                         + " map(view -> view::query) if that is nothing (docs/guides/tables.md#wrappers-and-proxies)");
-    }
-
-    private static ApplyScope.Saved scopeOf(ReplicatedState replicated) {
-        return new ApplyScope.Saved(
-                ApplyScope.OUTSIDE, replicated.group().valueFormat(), replicated.applicationLevel());
     }
 
     /**
@@ -244,16 +238,13 @@ final class QueryViews {
 
         private T runOn(View view) {
             EncodedQuery<T> query = Objects.requireNonNull(read.encoded());
-            ApplyScope.Saved outer = view.scope.enter();
             try {
-                return query.runOn(view.handler);
+                return query.runOn(view.state);
             } catch (RuntimeException e) {
                 if (Corruption.in(e).isPresent()) {
                     apply.execute(() -> reportCorruption(view, e));
                 }
                 throw e;
-            } finally {
-                outer.enter();
             }
         }
 

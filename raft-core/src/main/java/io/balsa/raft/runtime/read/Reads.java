@@ -2,7 +2,6 @@ package io.balsa.raft.runtime.read;
 
 import io.balsa.raft.Divergence;
 import io.balsa.raft.NodeStoppedException;
-import io.balsa.raft.QueryHandler;
 import io.balsa.raft.StateDivergedException;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.NodeParts;
@@ -73,8 +72,8 @@ public final class Reads {
 
     /** Lets lease reads skip the consensus agent, and queries on views skip the apply agent. Call it before the agent starts. */
     public void shorten(Leadership leadership, NodeParts parts, Seams seams, Quarantine quarantine) {
-        if (parts.stateMachine() instanceof QueryHandler) {
-            views = new QueryViews(parts, seams, replicated, quarantine, owner, this, completer);
+        if (replicated.application().queryHandler().isPresent()) {
+            views = new QueryViews(parts, seams, replicated.application(), quarantine, owner, this, completer);
             replicated.beforeLevelChange(views::withdraw);
         }
         pending.use(leadership, views);
@@ -154,6 +153,11 @@ public final class Reads {
         var unused = owner.onReadFailed(failure);
     }
 
+    /** A long read shows the watchdog that it is not stuck. */
+    public void onProgress() {
+        owner.onProgress();
+    }
+
     /** Takes the reads that have arrived, and drops cancelled reads and watches. */
     public void collect(long appliedIndex) {
         pending.collect(appliedIndex);
@@ -167,7 +171,7 @@ public final class Reads {
 
     /** Readies the queries that are due at this index. Serves the other kinds of read at once, and returns their number. */
     public int onApplied(long appliedIndex) {
-        return pending.onApplied(appliedIndex, replicated.group().valueFormat(), owner::onProgress);
+        return pending.onApplied(appliedIndex, owner::onProgress);
     }
 
     public boolean hasReadyQueries() {
@@ -182,14 +186,14 @@ public final class Reads {
     /** Serves ready queries for one slice, and returns their number. */
     public int serveQueries(long appliedIndex) {
         owner.onProgress(); // a slice is short unless one read is slow, so the watchdog needs no report of each read
-        int served = pending.serve(appliedIndex, replicated.group().valueFormat(), slice);
+        int served = pending.serve(appliedIndex, slice);
         owner.onProgress();
         return served;
     }
 
     /** Evaluates watches for one slice, if one is due. Returns the number of slices. */
     public int serveWatches() {
-        return watches.serve(replicated.group().valueFormat());
+        return watches.serve(replicated.application());
     }
 
     /** No rebuild is pending, so the watches that met a corrupt database can run again. */

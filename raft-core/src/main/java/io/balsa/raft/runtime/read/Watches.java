@@ -1,9 +1,9 @@
 package io.balsa.raft.runtime.read;
 
 import io.balsa.raft.RaftException;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
-import io.balsa.raft.runtime.state.ValueFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -47,7 +47,7 @@ public interface Watches {
     void collect();
 
     /** Evaluates queries for a short slice of time, if a slice is due. Returns the number of slices. */
-    int serve(ValueFormat format);
+    int serve(Application application);
 
     /** Reports that no rebuild is pending, so that the queries which met a corrupt database can run again. */
     void resumeDeferred();

@@ -3,14 +3,14 @@ package io.balsa.raft.runtime.request;
 import io.balsa.raft.CommandValidator;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ProposalRefusedException.Reason;
-import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.async.ContextLoader;
-import io.balsa.raft.async.ThreadLevels;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Oversize;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
 import java.nio.ByteBuffer;
@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntSupplier;
-import org.jspecify.annotations.Nullable;
 
 /** Checks the size and validity of local and forwarded proposals before they are queued. Thread-safe. */
 public final class CommandCheck {
@@ -34,22 +33,20 @@ public final class CommandCheck {
     private final int oversizedBytes;
     private final NodeParts parts;
     private final List<CommandValidator> validators;
-    private final @Nullable TimedStateMachine timed;
+    private final Application application;
     private final HeapFailures heapFailures;
     private final IntSupplier libraryLevel;
 
     /** @param libraryLevel the level at which a new command would be applied, so that validators decode it as {@code apply} will */
-    public CommandCheck(NodeParts parts, Clock clock, IntSupplier libraryLevel) {
+    public CommandCheck(NodeParts parts, Application application, Clock clock, IntSupplier libraryLevel) {
         this.libraryLevel = libraryLevel;
         heapFailures = new HeapFailures(clock);
         maxCommandBytes = parts.config().maxCommandBytes();
         oversizedBytes = Oversize.threshold(parts.config());
         this.parts = parts;
-        timed = parts.stateMachine() instanceof TimedStateMachine machine ? machine : null;
+        this.application = application;
         List<CommandValidator> all = new ArrayList<>(parts.options().validators());
-        if (parts.stateMachine() instanceof CommandValidator own) {
-            all.add(own);
-        }
+        application.as(CommandValidator.class).ifPresent(all::add);
         validators = List.copyOf(all);
     }
 
@@ -62,17 +59,13 @@ public final class CommandCheck {
         if (validators.isEmpty()) {
             return refusalOf(proposal.kind(), proposal.command());
         }
-        ThreadLevels.takeRequired();
-        int outerLevel = ThreadLevels.set(ThreadLevels.NONE); // a callback may propose on an apply thread
-        int outerLibraryLevel = ThreadLevels.setLibrary(libraryLevel.getAsInt());
+        Call.takeRequired();
         ClassLoader outerLoader = parts.loader().enter();
         try {
             return refusalOf(proposal.kind(), proposal.command());
         } finally {
             ContextLoader.leave(outerLoader);
-            ThreadLevels.setLibrary(outerLibraryLevel);
-            ThreadLevels.set(outerLevel);
-            proposal.needLevel(ThreadLevels.takeRequired());
+            proposal.needLevel(Call.takeRequired());
         }
     }
 
@@ -141,9 +134,9 @@ public final class CommandCheck {
         int size = proposal.command().length - offset; // negative for the session requests that are not commands
         ClassLoader outerLoader = parts.loader().enter();
         try {
-            return timed != null
+            return application.mayHaveRenewals()
                     && size >= 0
-                    && timed.isRenewal(ByteBuffer.wrap(proposal.command())
+                    && application.isRenewal(ByteBuffer.wrap(proposal.command())
                             .slice(offset, size)
                             .asReadOnlyBuffer());
         } catch (Throwable e) { // no command may stop the leader
@@ -163,7 +156,10 @@ public final class CommandCheck {
         }
         for (CommandValidator validator : validators) {
             try {
-                validator.validate(ByteBuffer.wrap(payload).slice(offset, size).asReadOnlyBuffer());
+                Application.validate(
+                        validator,
+                        ByteBuffer.wrap(payload).slice(offset, size).asReadOnlyBuffer(),
+                        libraryLevel.getAsInt());
             } catch (Throwable e) { // such as a parser's stack overflow: no command may stop the leader
                 return Optional.of(refusalFor(e, ByteBuffer.wrap(payload, offset, size)));
             }

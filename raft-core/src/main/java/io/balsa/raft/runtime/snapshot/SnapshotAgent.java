@@ -205,7 +205,7 @@ public final class SnapshotAgent extends AbstractAgent {
     }
 
     private void fill(SnapshotSink sink, Capture capture) throws IOException {
-        if (capture.view instanceof StateSnapshots.FileSet set) {
+        if (capture.view instanceof FileSet set) {
             SnapshotFile.Progress progress = this::checkCancelled;
             sink.writeFiles(SnapshotContent.files(capture.sections, set.capture(), progress), progress);
         } else {

@@ -189,7 +189,7 @@ public final class SnapshotContent {
         return new Opened(library.sections, stream, library.inflater, Optional.of(files.subList(1, files.size())));
     }
 
-    static boolean isFileSet(PushbackInputStream in) throws IOException {
+    public static boolean isFileSet(PushbackInputStream in) throws IOException {
         byte[] prefix = in.readNBytes(FileManifest.PREFIX_BYTES);
         in.unread(prefix);
         return FileManifest.isFileSet(prefix);

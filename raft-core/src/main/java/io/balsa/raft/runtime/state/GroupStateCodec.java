@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.state;
 
 import io.balsa.raft.Levels;
+import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.identity.History;

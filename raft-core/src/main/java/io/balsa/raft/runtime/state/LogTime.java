@@ -1,15 +1,14 @@
 package io.balsa.raft.runtime.state;
 
 import io.balsa.raft.RaftHealth;
-import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.storage.LogPosition;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated clock (ADR 108), and the state machine's next deadline, at which the leader must append a time entry.
@@ -39,7 +38,8 @@ public final class LogTime {
      */
     private static final int STUCK_CALLS = 5000;
 
-    private final @Nullable TimedStateMachine machine; // null if the state machine does not use time
+    private final Application application;
+    private final boolean isUsed;
     private Consumer<String> warnings = warning -> {};
     private LongConsumer listener = term -> {};
     private long now;
@@ -53,13 +53,14 @@ public final class LogTime {
     private volatile Deadline deadline = Deadline.NONE;
     private volatile boolean inactive;
 
-    LogTime(StateMachine stateMachine) {
-        machine = stateMachine instanceof TimedStateMachine timed && timed.usesTime() ? timed : null;
+    LogTime(Application application) {
+        this.application = application;
+        isUsed = application.usesTime();
     }
 
     /** Whether the state machine uses time. Called by any thread. */
     public boolean isUsed() {
-        return machine != null;
+        return isUsed;
     }
 
     /**
@@ -106,9 +107,8 @@ public final class LogTime {
         now = Math.max(1, Math.addExact(now, elapsedMillis)); // 0 means that time is not active
         timeIndex = index;
         long next = TimedStateMachine.NO_DEADLINE;
-        if (machine != null) {
-            machine.advance(now);
-            next = machine.nextDeadline();
+        if (isUsed) {
+            next = application.advance(index, now);
             warnIfStuck(next);
         }
         return ByteBuffer.allocate(Long.BYTES).putLong(next).array();
@@ -127,12 +127,12 @@ public final class LogTime {
     }
 
     boolean mustPublish() {
-        return machine != null && changed;
+        return isUsed && changed;
     }
 
     void publish(int libraryLevel) {
         changed = false;
-        long next = machine == null ? TimedStateMachine.NO_DEADLINE : machine.nextDeadline();
+        long next = application.nextDeadline();
         long millis = next == TimedStateMachine.NO_DEADLINE ? next : Math.max(0, next) - termStart;
         inactive = next != TimedStateMachine.NO_DEADLINE && !LibraryFeature.LOG_TIME.isActiveAt(libraryLevel);
         Deadline before = deadline;

@@ -8,12 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.Command;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.TracedStorage;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
-import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.runtime.state.ResultHashes;
@@ -58,9 +59,8 @@ class RestorerTest {
         Quarantine quarantine = new Quarantine(1);
         return new Restorer(
                 storage,
-                machine,
                 new ReplicatedState(
-                        machine,
+                        new Application(machine),
                         new ResultHashes(0, quarantine, checkpoint -> {}),
                         SupportedLevels.DEFAULT,
                         SessionLimits.STANDARD),
@@ -128,14 +128,14 @@ class RestorerTest {
 
             @Override
             public void restore(InputStream in) {
-                restoring.add(ApplyScope.isRestoring());
+                restoring.add(Call.current().isRestore());
             }
         });
 
         assertThat(restorer.restore(10, snapshot -> {}, () -> {})).contains(first);
 
         assertThat(restoring).containsExactly(true);
-        assertThat(ApplyScope.isRestoring()).isFalse();
+        assertThat(Call.current().isRestore()).isFalse();
     }
 
     @Test
@@ -202,9 +202,8 @@ class RestorerTest {
         SnapshotPublisher unaware = new SnapshotPublisher(SELF, Optional.of(first));
         Restorer restorer = new Restorer(
                 storage,
-                stateMachine,
                 new ReplicatedState(
-                        stateMachine,
+                        new Application(stateMachine),
                         new ResultHashes(0, new Quarantine(1), checkpoint -> {}),
                         SupportedLevels.DEFAULT,
                         SessionLimits.STANDARD),

@@ -16,6 +16,7 @@ import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.TimeBudget;
 import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import io.balsa.raft.runtime.feature.watch.WatchPace;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.pacing.ApplyPace;
 import io.balsa.raft.runtime.pacing.LoadTrend;
 import io.balsa.raft.runtime.read.PendingRead;
@@ -92,7 +93,7 @@ class RestoringTest {
         Completer completer = new Completer(Runnable::run, Probe.NONE);
         Quarantine quarantine = new Quarantine(1);
         ReplicatedState library = new ReplicatedState(
-                recorder,
+                new Application(recorder),
                 new ResultHashes(0, quarantine, checkpoint -> {}),
                 SupportedLevels.DEFAULT,
                 SessionLimits.STANDARD);
@@ -105,11 +106,11 @@ class RestoringTest {
                 SteppedNode.ONE,
                 () -> 0,
                 () -> Long.MAX_VALUE);
-        snapshots = new LocalSnapshots(recorder, library, trigger, writer, publisher, completer);
+        snapshots = new LocalSnapshots(library, trigger, writer, publisher, completer);
         ApplyAgent.State state = new ApplyAgent.State(
                 library,
                 new AppliedPosition(MEMBERS, true),
-                new Restorer(storage, recorder, library, publisher, Optional.of(wanted)),
+                new Restorer(storage, library, publisher, Optional.of(wanted)),
                 snapshots,
                 quarantine);
         return new ApplyAgent(

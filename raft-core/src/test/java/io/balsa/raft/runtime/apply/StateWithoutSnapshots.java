@@ -12,6 +12,7 @@ import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.TimeBudget;
 import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import io.balsa.raft.runtime.feature.watch.WatchPace;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.pacing.ApplyPace;
 import io.balsa.raft.runtime.pacing.LoadTrend;
 import io.balsa.raft.runtime.request.Completer;
@@ -39,16 +40,15 @@ public final class StateWithoutSnapshots {
         SnapshotAgent writer = new SnapshotAgent(storage, false, input -> {}, publisher, receiver, Probe.NONE);
         Quarantine quarantine = new Quarantine(1);
         ReplicatedState library = new ReplicatedState(
-                stateMachine,
+                new Application(stateMachine),
                 new ResultHashes(0, quarantine, checkpoint -> {}),
                 SupportedLevels.DEFAULT,
                 SessionLimits.STANDARD);
         return new ApplyAgent.State(
                 library,
                 new AppliedPosition(Membership.ofVoters(List.of(Member.of(1, "local:1"))), true),
-                new Restorer(storage, stateMachine, library, publisher, Optional.empty()),
+                new Restorer(storage, library, publisher, Optional.empty()),
                 new LocalSnapshots(
-                        stateMachine,
                         library,
                         new SnapshotTrigger(
                                 SnapshotConfig.defaults(),

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.state.HashSpan;
 import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.state.ReplicatedState;
@@ -126,7 +127,7 @@ class SnapshotContentTest {
     @DisplayName("is refused if it has a section that this version does not know")
     void unknownSection() {
         ReplicatedState state = new ReplicatedState(
-                command -> new byte[0],
+                new Application(command -> new byte[0]),
                 new ResultHashes(0, new Quarantine(1), checkpoint -> {}),
                 SupportedLevels.DEFAULT,
                 SessionLimits.STANDARD);

@@ -8,13 +8,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.Command;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.FileSnapshots;
-import io.balsa.raft.Levels;
 import io.balsa.raft.SnapshotFiles;
+import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.storage.SnapshotFile;
@@ -87,18 +89,23 @@ class StateSnapshotsTest {
             sink.write(ByteBuffer.wrap(bytes));
             SnapshotSource source = storage.openSnapshot(sink.commit().last()).orElseThrow();
             try (SnapshotContent.Opened content = SnapshotContent.open(new SnapshotStreams.Input(source))) {
-                StateSnapshots.restore(target, content, source);
+                new Application(target).restore(ValueFormat.STABLE, 1, content, source, () -> {}, () -> {});
             }
         }
     }
 
     @Test
     void aFileSetNeedsTheLevelAndTheApplicationsConsent() {
-        Levels two = new Levels(2, 1);
-        assertThat(StateSnapshots.capture(machine, two)).containsInstanceOf(StateSnapshots.FileSet.class);
-        assertThat(StateSnapshots.capture(machine, Levels.BASELINE)).containsInstanceOf(FileCapture.class);
+        assertThat(captureAt(2)).isInstanceOf(FileSet.class);
+        assertThat(captureAt(1)).isNotInstanceOf(FileSet.class);
         machine.enabled = false;
-        assertThat(StateSnapshots.capture(machine, two)).containsInstanceOf(FileCapture.class);
+        assertThat(captureAt(2)).isNotInstanceOf(FileSet.class);
+    }
+
+    private SnapshotWriter captureAt(int libraryLevel) {
+        Application application = new Application(machine);
+        application.setState(ValueFormat.at(libraryLevel), 1);
+        return application.capture(/* isShared= */ false).orElseThrow();
     }
 
     @Test

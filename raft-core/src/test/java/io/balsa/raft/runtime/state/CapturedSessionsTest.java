@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRequest;
@@ -23,7 +24,7 @@ class CapturedSessionsTest {
     private static final int RESULT_BYTES = LIMITS.maxResultBytesInAll() / LIMITS.maxUnacknowledgedInAll();
 
     private final ReplicatedState state = new ReplicatedState(
-            command -> new byte[RESULT_BYTES],
+            new Application(command -> new byte[RESULT_BYTES]),
             new ResultHashes(0, new Quarantine(1), told -> {}),
             SupportedLevels.DEFAULT,
             SessionLimits.STANDARD);

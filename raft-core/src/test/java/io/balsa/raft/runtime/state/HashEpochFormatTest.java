@@ -7,6 +7,7 @@ import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.identity.History;
 import io.balsa.raft.runtime.SteppedNode;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionTable;
@@ -59,7 +60,7 @@ final class HashEpochFormatTest {
     @Test
     void aSnapshotHoldsTheSealInSectionFive() throws IOException {
         ReplicatedState state = new ReplicatedState(
-                command -> new byte[0],
+                new Application(command -> new byte[0]),
                 new ResultHashes(8, new Quarantine(1), checkpoint -> {}),
                 SupportedLevels.DEFAULT,
                 SessionLimits.STANDARD);

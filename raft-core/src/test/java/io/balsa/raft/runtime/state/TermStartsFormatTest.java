@@ -13,6 +13,7 @@ import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.SnapshotBytes;
 import io.balsa.raft.message.TermStarts;
 import io.balsa.raft.runtime.SteppedNode;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionTable;
@@ -69,7 +70,7 @@ final class TermStartsFormatTest {
     @Test
     void aSnapshotHoldsThemInSectionSix() throws IOException {
         ReplicatedState state = new ReplicatedState(
-                command -> new byte[0],
+                new Application(command -> new byte[0]),
                 new ResultHashes(8, new Quarantine(1), checkpoint -> {}),
                 SupportedLevels.DEFAULT,
                 SessionLimits.STANDARD);

@@ -9,6 +9,7 @@ import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.identity.History;
 import io.balsa.raft.runtime.SteppedNode;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionTable;
@@ -39,7 +40,7 @@ final class TimeFormatTest {
                     + "000000000000000000076c6f63616c3a31000000180201000000030000000100000000000000050000000000000000000000010000000037df9c05";
 
     private final ReplicatedState state = new ReplicatedState(
-            command -> new byte[0],
+            new Application(command -> new byte[0]),
             new ResultHashes(0, new Quarantine(1), checkpoint -> {}),
             SupportedLevels.DEFAULT,
             SessionLimits.STANDARD);

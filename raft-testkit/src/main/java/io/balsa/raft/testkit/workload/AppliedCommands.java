@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ChangeScope;
+import io.balsa.raft.call.Call;
+import io.balsa.raft.runtime.machine.ChangeScope;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.List;
@@ -27,7 +27,7 @@ final class AppliedCommands {
      * @param reply the reply of the first state machine that applied it
      * @param machineName the name of that state machine
      * @param restored whether that state machine was restored from a snapshot
-     * @param scope the levels and the format at the call, on which state machines and codecs depend
+     * @param context the levels and the format at the call, on which state machines and codecs depend
      */
     record Entry(
             Position position,
@@ -37,11 +37,11 @@ final class AppliedCommands {
             Reply reply,
             String machineName,
             boolean restored,
-            ApplyScope.Saved scope) {
+            Call context) {
 
         /** Records the call that this thread is applying. */
         Entry(Position position, long time, Optional<EntryRun> run, Reply reply, String machineName, boolean restored) {
-            this(position, position.level(), time, run, reply, machineName, restored, ApplyScope.save());
+            this(position, position.level(), time, run, reply, machineName, restored, Call.current());
         }
 
         /** The index of the command, or of the last one before another call. */
@@ -51,7 +51,7 @@ final class AppliedCommands {
 
         /** Repeats the call on another state machine. A replay may run inside a server's own call, whose scope it then restores. */
         Reply replayOn(StateMachine machine) {
-            ApplyScope.Saved outer = scope.enter();
+            Call outer = context.enter();
             try {
                 return ChangeScope.withoutNode(() -> run.map(
                                 command -> Reply.of(machine, new Command(command, index(), time)))
@@ -59,7 +59,7 @@ final class AppliedCommands {
                                 ? Reply.ofLevelChange(machine, levelBefore, position.level())
                                 : Reply.ofAdvance(machine, time)));
             } finally {
-                outer.enter();
+                Call.leave(outer);
             }
         }
 
@@ -106,7 +106,7 @@ final class AppliedCommands {
                 reply,
                 machine.toString(),
                 machine.isRestored(),
-                ApplyScope.save());
+                Call.current());
     }
 
     void add(Entry entry) {

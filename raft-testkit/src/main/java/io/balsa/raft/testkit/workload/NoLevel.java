@@ -1,13 +1,13 @@
 package io.balsa.raft.testkit.workload;
 
-import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.call.Call;
 
 /** Runs code for which a node provides no application level, such as a constructor, even if this thread has one. */
 public final class NoLevel {
 
     /** Code with a result. */
     @FunctionalInterface
-    public interface Call<T, E extends Exception> {
+    public interface Code<T, E extends Exception> {
         T call() throws E;
     }
 
@@ -19,14 +19,12 @@ public final class NoLevel {
 
     private NoLevel() {}
 
-    public static <T, E extends Exception> T call(Call<T, E> code) throws E {
-        ApplyScope.Saved outer = new ApplyScope.Saved(
-                        ApplyScope.libraryLevel(), ApplyScope.valueFormat(), /* applicationLevel= */ 0)
-                .enter();
+    public static <T, E extends Exception> T call(Code<T, E> code) throws E {
+        Call outer = Call.current().withApplicationLevel(Call.NO_LEVEL).enter();
         try {
             return code.call();
         } finally {
-            outer.enter();
+            Call.leave(outer);
         }
     }
 

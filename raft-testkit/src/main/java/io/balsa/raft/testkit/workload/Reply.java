@@ -5,7 +5,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
-import io.balsa.raft.runtime.state.ChangeScope;
+import io.balsa.raft.runtime.machine.ChangeScope;
 import io.balsa.raft.session.SessionAnswer;
 import java.util.AbstractList;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.balsa.raft.testkit.workload;
 import io.balsa.raft.ApplicationLevel;
 import io.balsa.raft.CommandValidator;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.async.ThreadLevels;
+import io.balsa.raft.call.Call;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -30,11 +30,11 @@ public record Upgrade(Supplier<? extends StateMachine> oldMachines, int oldLevel
 
     /** Why the new build would refuse this command even after the activation, so that a run would pass without testing it. */
     Optional<String> whyNeverAccepted(CommandValidator validator, ByteBuffer command) {
-        int outerRequired = ThreadLevels.takeRequired();
+        int outerRequired = Call.takeRequired();
         boolean accepted = NoLevel.call(() -> accepts(validator, command));
         boolean asksForLevel = !accepted && ApplicationLevel.callAt(newLevel, () -> accepts(validator, command));
-        int required = ThreadLevels.takeRequired();
-        ThreadLevels.require(outerRequired);
+        int required = Call.takeRequired();
+        Call.require(outerRequired);
         if (asksForLevel) {
             return Optional.of(
                     "the new build's validator calls ApplicationLevel.current(), which throws there, so it always"

@@ -1,7 +1,7 @@
 package io.balsa.raft.sqlite.guard;
 
+import io.balsa.raft.call.Call;
 import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection;
 import io.balsa.raft.sqlite.jdbc.Sql;
 import io.balsa.raft.sqlite.jdbc.SqlStatement;
@@ -191,7 +191,7 @@ public final class SqlFunctions implements AutoCloseable {
 
         // SQLite ignores the modifier utc for a time with a zone.
         private boolean needsNoTimeZone() throws SQLException {
-            return LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel())
+            return Call.current().isEntryWith(LibraryFeature.SQL_PROGRAM_CHECKS)
                     && argument(name.equals("STRFTIME") ? 1 : 0) instanceof String time
                     && WITH_ZONE.matcher(time).matches()
                     && !db.unguarded(plain -> mayBeInDefinition());

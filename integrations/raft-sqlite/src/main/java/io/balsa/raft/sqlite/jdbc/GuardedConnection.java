@@ -1,7 +1,7 @@
 package io.balsa.raft.sqlite.jdbc;
 
+import io.balsa.raft.call.Call;
 import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.state.ApplyScope;
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -81,7 +81,7 @@ public final class GuardedConnection extends JDBC4Connection {
     }
 
     @FunctionalInterface
-    private interface Call<T> {
+    private interface JdbcCall<T> {
         T run() throws SQLException;
     }
 
@@ -166,7 +166,7 @@ public final class GuardedConnection extends JDBC4Connection {
         return inspector != null && inspector.inspects() ? unguarded(db -> inspector.inspect(sql)) : sql;
     }
 
-    private <T> T watch(Call<T> call) throws SQLException {
+    private <T> T watch(JdbcCall<T> call) throws SQLException {
         try {
             return call.run();
         } catch (SQLException e) {
@@ -337,7 +337,7 @@ public final class GuardedConnection extends JDBC4Connection {
             long changes = 0;
             String indent = "";
             for (String statement : SqlStatement.pieces(script)) {
-                if (LibraryFeature.SQL_EXACT_GUARDS.isActiveAt(ApplyScope.libraryLevel())) {
+                if (Call.current().isEntryWith(LibraryFeature.SQL_EXACT_GUARDS)) {
                     clearGeneratedKeys(); // their open cursor would disturb VACUUM and case_sensitive_like
                 }
                 changes += super.executeLargeUpdate(inspect(indent + statement));
@@ -401,7 +401,7 @@ public final class GuardedConnection extends JDBC4Connection {
         }
 
         /** Wraps each method of the driver that needs an open statement. */
-        private <T> T use(Call<T> call) throws SQLException {
+        private <T> T use(JdbcCall<T> call) throws SQLException {
             boolean wasOpen = !pointer.isClosed();
             try {
                 return call.run();

@@ -1,9 +1,7 @@
 package io.balsa.raft.runtime.feature.divergence;
 
 import io.balsa.raft.Divergence;
-import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.RaftHealth;
-import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.level.LibraryFeature;
@@ -14,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs state machine divergence on the consensus thread, and words it for health. */
-public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, StateMachine stateMachine) {
+public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, boolean isDatabase) {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
@@ -50,7 +48,7 @@ public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, 
     }
 
     private String remedy(long snapshot, Divergence divergence) {
-        if (stateMachine instanceof DurableStateMachine) {
+        if (isDatabase) {
             return "and its database keeps the divergence: restart the node once with rebuildState()";
         }
         return snapshot < divergence.firstIndex()

@@ -1,17 +1,16 @@
 package io.balsa.raft.runtime.feature.history;
 
-import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.Levels;
-import io.balsa.raft.StateMachine;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.consensus.Pacer;
+import io.balsa.raft.runtime.machine.Application;
+import io.balsa.raft.runtime.machine.UnpausedTrial;
 import io.balsa.raft.runtime.read.PendingRead;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
-import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.GroupState;
-import io.balsa.raft.runtime.state.UnpausedTrial;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +31,7 @@ public final class LevelTrials {
     private static final long MAX_TABLE_TRIAL_SECONDS = 60;
 
     private final RaftCore core;
-    private final StateMachine machine;
+    private final Application application;
     private final ApplyAgent apply;
     private final SnapshotAgent background;
     private final Pacer pacer;
@@ -42,13 +41,13 @@ public final class LevelTrials {
     /** @param wake requests a full cycle */
     public LevelTrials(
             RaftCore core,
-            StateMachine machine,
+            Application application,
             ApplyAgent apply,
             SnapshotAgent background,
             Pacer pacer,
             Runnable wake) {
         this.core = core;
-        this.machine = machine;
+        this.application = application;
         this.apply = apply;
         this.background = background;
         this.pacer = pacer;
@@ -56,7 +55,7 @@ public final class LevelTrials {
     }
 
     boolean areNeeded() {
-        return machine instanceof DurableStateMachine || apply.wantsTrial();
+        return application.wantsTrial();
     }
 
     boolean isOpen() {
@@ -172,21 +171,26 @@ public final class LevelTrials {
                 return false;
             }
             int from = current.levels().application();
-            if (!(machine instanceof DurableStateMachine database)) {
+            if (!application.isDatabase()) {
                 hasWork = true;
                 triesTables = true;
                 wake.run();
-                apply.tryLevel(from, scope(), outcome::isDone); // an exception fails the read, and so the trial
+                application.tryLevel(
+                        from,
+                        current.valueFormat(),
+                        levels,
+                        this::onRowUsed); // an exception fails the read, and so the trial
                 end(Optional.empty());
                 return true;
             }
-            database.levelTrial(from, levels.application())
+            application
+                    .levelTrial(from, current.valueFormat(), levels)
                     .ifPresentOrElse(
-                            work -> {
+                            trial -> {
                                 hasWork = true;
-                                allowsCommands = work instanceof UnpausedTrial;
+                                allowsCommands = trial.allowsCommands();
                                 wake.run();
-                                background.runTrial(() -> runUntilAbandoned(work));
+                                background.runTrial(() -> runUntilAbandoned(trial.work()));
                             },
                             () -> end(Optional.empty()));
             return true;
@@ -206,19 +210,19 @@ public final class LevelTrials {
         }
 
         private void run(Runnable work) {
-            ApplyScope.Saved outer = scope().enter();
             try {
                 work.run();
                 end(Optional.empty());
             } catch (Throwable e) {
                 end(Optional.of(e));
-            } finally {
-                outer.enter();
             }
         }
 
-        private ApplyScope.Saved scope() {
-            return new ApplyScope.Saved(levels.library(), current.valueFormat(), levels.application());
+        private void onRowUsed() {
+            if (outcome.isDone()) {
+                throw new CancellationException("the trial was abandoned");
+            }
+            apply.reads().onProgress();
         }
 
         private void end(Optional<Throwable> failure) {

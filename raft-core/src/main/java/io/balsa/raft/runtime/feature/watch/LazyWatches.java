@@ -1,9 +1,9 @@
 package io.balsa.raft.runtime.feature.watch;
 
 import io.balsa.raft.RaftException;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.read.PendingRead;
 import io.balsa.raft.runtime.read.Watches;
-import io.balsa.raft.runtime.state.ValueFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +43,8 @@ final class LazyWatches implements Watches {
     }
 
     @Override
-    public int serve(ValueFormat format) {
-        return parked == null ? 0 : parked.serve(format);
+    public int serve(Application application) {
+        return parked == null ? 0 : parked.serve(application);
     }
 
     @Override

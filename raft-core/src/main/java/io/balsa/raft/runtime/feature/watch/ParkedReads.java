@@ -2,12 +2,11 @@ package io.balsa.raft.runtime.feature.watch;
 
 import io.balsa.raft.RaftException;
 import io.balsa.raft.runtime.agent.Inbox;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.read.PendingRead;
 import io.balsa.raft.runtime.read.Watches;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
-import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.runtime.state.ValueFormat;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -61,7 +60,6 @@ public final class ParkedReads implements Watches {
     private @Nullable MessageDigest digester; // created on first use, because creating a digester delays startup
     private @Nullable Evaluation evaluation; // the evaluation whose watches are being settled
     private boolean joinedTurn;
-    private ValueFormat format = ValueFormat.STABLE;
     private long sequence;
     private volatile boolean stopped;
 
@@ -155,31 +153,30 @@ public final class ParkedReads implements Watches {
     }
 
     @Override
-    public int serve(ValueFormat current) {
-        format = current;
+    public int serve(Application application) {
         if (!isSliceDue()) {
             return 0;
         }
         long index = readableIndex.getAsLong();
         callbacks.begin();
-        pace.runSlice(nowNanos -> step(index, nowNanos));
+        pace.runSlice(nowNanos -> step(application, index, nowNanos));
         callbacks.end(index);
         return 1;
     }
 
     /** Takes one step of evaluation and expires at most one watch, so that neither kind of work starves the other. */
-    private boolean step(long index, long nowNanos) {
-        boolean advanced = !stopped && advance(index);
+    private boolean step(Application application, long index, long nowNanos) {
+        boolean advanced = !stopped && advance(application, index);
         boolean expired = !stopped && expire(nowNanos);
         onProgress.run();
         return advanced || expired;
     }
 
-    private boolean advance(long index) {
+    private boolean advance(Application application, long index) {
         Evaluation current = evaluation;
         if (current == null) {
             Topic topic = index == NO_STATE ? null : nextTopic(index);
-            evaluation = topic == null ? null : evaluate(topic, index);
+            evaluation = topic == null ? null : evaluate(application, topic, index);
             return topic != null;
         }
         settle(current.next(), current);
@@ -207,12 +204,12 @@ public final class ParkedReads implements Watches {
      * Evaluates the topic's query, and returns null if no watch needs settling. Watches that join the topic later wait
      * for another evaluation, because this evaluation may precede their read index.
      */
-    private @Nullable Evaluation evaluate(Topic topic, long index) {
+    private @Nullable Evaluation evaluate(Application application, Topic topic, long index) {
         joined.remove(topic);
         evaluated.remove(topic);
         evaluated.add(topic);
         topic.index = index;
-        Evaluation result = run(topic.query);
+        Evaluation result = run(application, topic.query);
         if (result.failure != null && awaitsRebuild.test(result.failure)) {
             defer(topic, result.failure);
             return null;
@@ -245,18 +242,15 @@ public final class ParkedReads implements Watches {
         }
     }
 
-    private Evaluation run(WatchedQuery query) {
-        ApplyScope.enter(ApplyScope.OUTSIDE, format);
+    private Evaluation run(Application application, WatchedQuery query) {
         try {
             if (digester == null) {
                 digester = Watch.newDigester();
             }
-            byte[] answer = query.evaluate();
+            byte[] answer = query.evaluate(application);
             return new Evaluation(answer, digester.digest(answer), null);
         } catch (Throwable e) { // fails only the watches of this query
             return new Evaluation(new byte[0], new byte[0], e);
-        } finally {
-            ApplyScope.leave();
         }
     }
 

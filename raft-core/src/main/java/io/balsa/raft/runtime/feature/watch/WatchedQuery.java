@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.feature.watch;
 
 import io.balsa.raft.QueryHandler;
+import io.balsa.raft.runtime.machine.Application;
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -25,9 +26,8 @@ public final class WatchedQuery implements Comparable<WatchedQuery> {
     }
 
     /** Runs the query on a copy of its bytes, which the handler may modify. The answer is a copy too. */
-    public byte[] evaluate() {
-        return Objects.requireNonNull(handler.query(bytes.clone()), "the query handler returned null")
-                .clone();
+    byte[] evaluate(Application application) {
+        return application.query(handler, bytes.clone());
     }
 
     @Override

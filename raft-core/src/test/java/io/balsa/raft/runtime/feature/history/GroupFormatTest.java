@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -20,11 +21,11 @@ import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.runtime.agent.StoreMark;
 import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.runtime.state.ResultHashes;
-import io.balsa.raft.runtime.state.ValueFormat;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
@@ -308,7 +309,7 @@ final class GroupFormatTest {
         for (EntryKind kind : List.of(EntryKind.NO_OP, EntryKind.SESSION)) {
             for (String hex : List.of("02", STATE_HEX + "00", "03" + STATE_HEX.substring(2))) {
                 ReplicatedState state = new ReplicatedState(
-                        command -> new byte[0],
+                        new Application(command -> new byte[0]),
                         new ResultHashes(0, new Quarantine(1), told -> {}),
                         SupportedLevels.DEFAULT,
                         SessionLimits.STANDARD);

@@ -1,6 +1,7 @@
-package io.balsa.raft.runtime.apply;
+package io.balsa.raft.runtime.machine;
 
 import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
 import java.io.IOException;
 import java.io.OutputStream;
 
@@ -21,6 +22,29 @@ record StatelessSnapshot(SnapshotWriter view) implements SnapshotWriter {
     @Override
     public void close() {
         view.close();
+    }
+
+    /** Whether the state machine's snapshot has a byte. */
+    static boolean findsContent(StateMachine machine) {
+        FirstByte sink = new FirstByte();
+        try (SnapshotWriter view = machine.snapshot().orElse(out -> {})) {
+            view.writeTo(sink);
+        } catch (IOException | RuntimeException stoppedOrFailed) {
+            // Only content proves state. A snapshot that fails for another reason is reported when a group takes one.
+        }
+        return sink.written;
+    }
+
+    /** Stops a snapshot at its first byte. */
+    private static final class FirstByte extends OutputStream {
+
+        private boolean written;
+
+        @Override
+        public void write(int value) throws IOException {
+            written = true;
+            throw new IOException("the snapshot has content");
+        }
     }
 
     private static final class Sink extends OutputStream {

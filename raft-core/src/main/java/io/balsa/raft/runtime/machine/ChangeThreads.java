@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.state;
+package io.balsa.raft.runtime.machine;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -54,6 +54,11 @@ public final class ChangeThreads {
     public IllegalStateException stop(IllegalStateException cause) {
         misuse = cause;
         return cause;
+    }
+
+    /** Whether {@link #stop} has ended a change. */
+    public boolean isStopped() {
+        return misuse != null;
     }
 
     void resume() {

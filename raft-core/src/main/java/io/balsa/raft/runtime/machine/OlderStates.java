@@ -1,6 +1,6 @@
-package io.balsa.raft.runtime.state;
+package io.balsa.raft.runtime.machine;
 
-import io.balsa.raft.async.ThreadLevels;
+import io.balsa.raft.call.Call;
 import io.balsa.raft.level.LibraryFeature;
 import java.util.Collections;
 import java.util.Set;
@@ -24,8 +24,8 @@ public final class OlderStates {
 
     /** Whether this thread reads an absent document as empty. A thread without a state always does. */
     public static boolean readsAbsentAsEmpty() {
-        int level = ThreadLevels.library();
-        if (level != ThreadLevels.NONE) {
+        int level = Call.current().stateLevel();
+        if (level != Call.NO_LEVEL) {
             return LibraryFeature.EMPTY_REFERENCES.isActiveAt(level);
         }
         for (ChangeScope older : SCOPES.toArray(new ChangeScope[0])) {

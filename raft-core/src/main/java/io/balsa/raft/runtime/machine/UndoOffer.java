@@ -1,6 +1,7 @@
-package io.balsa.raft.runtime.state;
+package io.balsa.raft.runtime.machine;
 
 import io.balsa.raft.CommandFailedException;
+import io.balsa.raft.call.Call;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -16,28 +17,25 @@ import java.util.stream.Stream;
 public record UndoOffer(long index, RuntimeException thrown, Supplier<CommandFailedException> undo) {
 
     private static final int MAX_CAUSES = 32; // causes can form a cycle
-    private static final ThreadLocal<UndoOffer> OPEN = new ThreadLocal<>();
 
     /** Replaces this thread's offer. {@link #withdraw} must follow before the transaction ends. */
     public void make() {
-        OPEN.set(this);
+        var unused = Call.swapUndoOffer(this);
     }
 
     /** Whether the exception is the offered one, or wraps it. */
-    boolean isCauseOf(Throwable reached) {
+    public boolean isCauseOf(Throwable reached) {
         return Stream.iterate(reached, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
                 .anyMatch(thrown::equals);
     }
 
     public static void withdraw() {
-        OPEN.remove();
+        var unused = Call.swapUndoOffer(null);
     }
 
     /** Removes this thread's offer, and returns it if it is for the command at this index. */
     public static Optional<UndoOffer> take(long index) {
-        Optional<UndoOffer> offer = Optional.ofNullable(OPEN.get());
-        withdraw();
-        return offer.filter(open -> open.index == index);
+        return Optional.ofNullable((UndoOffer) Call.swapUndoOffer(null)).filter(open -> open.index == index);
     }
 }

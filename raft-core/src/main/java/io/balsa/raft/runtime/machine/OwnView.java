@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.state;
+package io.balsa.raft.runtime.machine;
 
 import io.balsa.raft.QueryHandler;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
-package io.balsa.raft.runtime.state;
+package io.balsa.raft.call;
 
-import io.balsa.raft.Levels;
 import io.balsa.raft.level.LibraryFeature;
 
 /**
@@ -13,10 +12,10 @@ public final class ValueFormat {
     private static final ValueFormat[] STABLE_BY_LEVEL = byLevel(/* stable= */ true);
 
     /** The encoding of the first codec, which earlier releases write below library level 3. It has the latest level. */
-    public static final ValueFormat ORIGINAL = ORIGINAL_BY_LEVEL[Levels.LATEST_LIBRARY];
+    public static final ValueFormat ORIGINAL = ORIGINAL_BY_LEVEL[LibraryFeature.LATEST_LEVEL];
 
     /** An encoding that is the same on every JDK, and supports records as map keys. It has the latest level. */
-    public static final ValueFormat STABLE = STABLE_BY_LEVEL[Levels.LATEST_LIBRARY];
+    public static final ValueFormat STABLE = STABLE_BY_LEVEL[LibraryFeature.LATEST_LEVEL];
 
     private final boolean stable;
     private final int libraryLevel;
@@ -27,7 +26,7 @@ public final class ValueFormat {
     }
 
     private static ValueFormat[] byLevel(boolean stable) {
-        ValueFormat[] formats = new ValueFormat[Levels.LATEST_LIBRARY + 1];
+        ValueFormat[] formats = new ValueFormat[LibraryFeature.LATEST_LEVEL + 1];
         for (int level = 0; level < formats.length; level++) {
             formats[level] = new ValueFormat(stable, level);
         }
@@ -41,7 +40,7 @@ public final class ValueFormat {
 
     /** The same encoding in a state of this library level. A node applies nothing above the latest level. */
     public ValueFormat withLevel(int level) {
-        return (stable ? STABLE_BY_LEVEL : ORIGINAL_BY_LEVEL)[Math.min(level, Levels.LATEST_LIBRARY)];
+        return (stable ? STABLE_BY_LEVEL : ORIGINAL_BY_LEVEL)[Math.min(level, LibraryFeature.LATEST_LEVEL)];
     }
 
     /** Whether the encoding is that of {@link #STABLE}. */

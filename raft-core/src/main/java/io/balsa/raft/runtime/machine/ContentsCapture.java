@@ -1,7 +1,6 @@
-package io.balsa.raft.runtime;
+package io.balsa.raft.runtime.machine;
 
 import io.balsa.raft.StateContents;
-import io.balsa.raft.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
@@ -10,25 +9,25 @@ import java.util.concurrent.CompletableFuture;
  * One request for the state machine's contents at an index. If the caller stops waiting, this object closes the
  * captured contents.
  */
-final class ContentsCapture {
+public final class ContentsCapture {
 
-    private final StateMachine machine;
+    private final Application application;
     private final long index;
     private final CompletableFuture<StateContents> captured = new CompletableFuture<>();
 
-    ContentsCapture(StateMachine machine, long index) {
-        this.machine = machine;
+    public ContentsCapture(Application application, long index) {
+        this.application = application;
         this.index = index;
     }
 
     /** Captures the contents. Runs on the apply thread, as the query of a read. */
-    StateContents capture(long appliedIndex) {
+    public StateContents capture(long appliedIndex) {
         if (appliedIndex != index) {
             throw new IllegalStateException("this node has applied index " + appliedIndex + ", which is past " + index);
         }
         StateContents contents;
         try {
-            contents = machine.captureContents().orElse(null);
+            contents = application.captureContents().orElse(null);
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         } catch (RuntimeException e) {
@@ -47,7 +46,7 @@ final class ContentsCapture {
      * Closes the captured contents if the read fails or is cancelled. A cancellation can arrive while the query runs,
      * or before the query's result is delivered.
      */
-    void closeIfFailed(CompletableFuture<StateContents> read) {
+    public void closeIfFailed(CompletableFuture<StateContents> read) {
         var unused = read.whenComplete((contents, failure) -> {
             if (failure != null) {
                 var unusedClosing = captured.thenAccept(StateContents::close);

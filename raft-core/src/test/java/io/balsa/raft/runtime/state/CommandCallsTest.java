@@ -7,13 +7,15 @@ import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.call.Call;
+import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ApplyScopeTest {
+class CommandCallsTest {
 
     private static final EntryRun RUN = EntryRun.of(1, 1, EntryKind.COMMAND, List.of(new byte[1]));
 
@@ -22,7 +24,7 @@ class ApplyScopeTest {
         byte[] result = stateOf(command -> level()).apply(RUN, 1);
 
         assertThat(result).containsExactly(1);
-        assertThat(ApplyScope.libraryLevel()).isEqualTo(ApplyScope.OUTSIDE);
+        assertThat(Call.current()).isSameAs(Call.NONE);
     }
 
     @Test
@@ -42,7 +44,7 @@ class ApplyScopeTest {
         List<byte[]> results = stateOf(machine).applyAll(List.of(new RunSlice(RUN, 1, 1)), () -> {});
 
         assertThat(results.get(0)).containsExactly(1);
-        assertThat(ApplyScope.libraryLevel()).isEqualTo(ApplyScope.OUTSIDE);
+        assertThat(Call.current()).isSameAs(Call.NONE);
     }
 
     @Test
@@ -53,16 +55,16 @@ class ApplyScopeTest {
 
         assertThatIllegalStateException().isThrownBy(() -> state.apply(RUN, 1));
 
-        assertThat(ApplyScope.libraryLevel()).isEqualTo(ApplyScope.OUTSIDE);
+        assertThat(Call.current()).isSameAs(Call.NONE);
     }
 
     private static byte[] level() {
-        return new byte[] {(byte) ApplyScope.libraryLevel()};
+        return new byte[] {(byte) Call.current().entryLevel()};
     }
 
     private static ReplicatedState stateOf(StateMachine machine) {
         return new ReplicatedState(
-                machine,
+                new Application(machine),
                 new ResultHashes(0, new Quarantine(1), checkpoint -> {}),
                 SupportedLevels.DEFAULT,
                 SessionLimits.STANDARD);

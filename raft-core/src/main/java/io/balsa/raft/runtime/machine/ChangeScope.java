@@ -1,7 +1,9 @@
-package io.balsa.raft.runtime.state;
+package io.balsa.raft.runtime.machine;
 
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.Levels;
+import io.balsa.raft.call.Call;
+import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.level.LibraryFeature;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,15 +28,12 @@ public final class ChangeScope {
         DISCARDED
     }
 
-    // The value is an array of objects, so that a pooled thread keeps no class of this library loaded.
-    private static final ThreadLocal<@Nullable Object[]> CURRENT = ThreadLocal.withInitial(() -> new Object[1]);
-
     private static final int MAX_REUSED_STEPS = 10; // the first capacity of a list
 
     private static final AtomicLong NODES_STARTED = new AtomicLong();
 
     private final ChangeThreads threads = new ChangeThreads();
-    private final long nodeNumber;
+    private volatile long nodeNumber;
     private volatile ValueFormat format;
     private volatile boolean released;
     private boolean isOlder; // listed in OlderStates; used by the runner
@@ -48,29 +47,33 @@ public final class ChangeScope {
 
     private volatile List<TypedState> tried = List.of();
 
-    private ChangeScope(int libraryLevel, long nodeNumber) {
-        this.nodeNumber = nodeNumber;
+    private ChangeScope(int libraryLevel) {
         format = ValueFormat.at(libraryLevel);
     }
 
     static ChangeScope ofNode() {
-        return new ChangeScope(Levels.BASELINE.library(), NODES_STARTED.incrementAndGet());
+        return new ChangeScope(Levels.BASELINE.library());
+    }
+
+    /** The node of this scope starts. */
+    void start() {
+        nodeNumber = NODES_STARTED.incrementAndGet();
     }
 
     /** The scope whose change this thread is running; null if there is none. */
     public static @Nullable ChangeScope current() {
-        return (ChangeScope) CURRENT.get()[0];
+        return (ChangeScope) Call.openChange();
     }
 
     /** The library level at which this thread's state machine runs if it has no node. A unit test gets the latest level. */
     public static int levelWithoutNode() {
-        int level = ApplyScope.libraryLevel();
-        return level > ApplyScope.OUTSIDE ? level : Levels.LATEST_LIBRARY;
+        Call call = Call.current();
+        return call.isEntry() ? call.entryLevel() : Levels.LATEST_LIBRARY;
     }
 
     /** Runs a change of a state machine that has no node, in a scope of its own. */
     public static <T> T withoutNode(Supplier<T> call) {
-        ChangeScope scope = new ChangeScope(levelWithoutNode(), /* nodeNumber= */ 0);
+        ChangeScope scope = new ChangeScope(levelWithoutNode());
         scope.open();
         try {
             return call.get();
@@ -100,7 +103,7 @@ public final class ChangeScope {
     // --- the runner ---
 
     /** Begins a change of a node's state at this library level, on this thread. {@link #close} must follow. */
-    public void open(int level) {
+    void open(int level) {
         boolean isOlderLevel = !LibraryFeature.EMPTY_REFERENCES.isActiveAt(level);
         if (isOlder != isOlderLevel) {
             isOlder = isOlderLevel;
@@ -110,29 +113,27 @@ public final class ChangeScope {
     }
 
     private void open() {
-        @Nullable Object[] current = CURRENT.get();
-        outer = current[0];
-        current[0] = this;
+        outer = Call.swapOpenChange(this);
         threads.open();
     }
 
     /** Ends the change. Throws {@link IllegalStateException} if it has needed another thread, and the node must then stop. */
-    public void close() {
+    void close() {
         keepWrites();
-        CURRENT.get()[0] = outer;
+        var unused = Call.swapOpenChange(outer);
         outer = null;
         threads.close();
     }
 
     /** Each command of a batch counts as a change of its own. */
-    void beginCommand() {
+    public void beginCommand() {
         keepWrites();
         writes = Writes.OF_COMMAND;
         threads.next();
     }
 
     /** Ends the running command, if any. */
-    void keepWrites() {
+    public void keepWrites() {
         writes = Writes.KEPT;
         hasWritten = false;
         List<Runnable> steps = undoSteps;
@@ -144,7 +145,7 @@ public final class ChangeScope {
     }
 
     /** Undoes the running command, which has failed. Returns false if the library level makes it keep some writes. */
-    boolean undo() {
+    public boolean undo() {
         boolean isUndone = undoesWrites() || !hasWritten;
         List<Runnable> steps = Objects.requireNonNullElse(undoSteps, List.of());
         undoSteps = null;
@@ -155,44 +156,46 @@ public final class ChangeScope {
         return isUndone;
     }
 
-    /** Runs a change, and then undoes it at any library level. */
-    void discard(Runnable call) {
+    /** Begins a change that {@link #closeDiscarded} undoes, at any library level. */
+    void openDiscarded() {
         open();
         writes = Writes.DISCARDED;
+    }
+
+    void closeDiscarded() {
         try {
-            call.run();
+            var unused = undo();
         } finally {
-            try {
-                var unused = undo();
-            } finally {
-                close();
-            }
+            close();
         }
     }
 
     /** Whether a state machine has asked for a trial of each new application level. Called by any thread. */
-    public boolean wantsTrial() {
+    boolean wantsTrial() {
         return !tried.isEmpty();
     }
 
     /**
      * Tries a change of level, and discards its writes.
      *
-     * @param scope the levels at which the real change will run
+     * @param change the levels at which the real change will run
      * @param onStep runs whenever the trial uses a row, and may throw to end the trial
      */
-    public void tryLevel(int from, ApplyScope.Saved scope, Runnable onStep) {
+    void tryLevel(int from, Call change, Runnable onStep) {
         onTrialStep = onStep;
         try {
-            discard(() -> {
+            openDiscarded();
+            try {
                 tried.forEach(TypedState::useCopyOfState);
-                ApplyScope.Saved before = scope.enter();
+                Call outerCall = change.enter();
                 try {
-                    tried.forEach(state -> state.levelChanged(from, scope.applicationLevel()));
+                    tried.forEach(state -> state.levelChanged(from, change.applicationLevel()));
                 } finally {
-                    before.enter();
+                    Call.leave(outerCall);
                 }
-            });
+            } finally {
+                closeDiscarded();
+            }
         } finally {
             onTrialStep = null;
             threads.resume(); // a trial changes nothing, so it only fails

@@ -1,0 +1,494 @@
+package io.balsa.raft.runtime.machine;
+
+import io.balsa.raft.BatchStateMachine;
+import io.balsa.raft.Command;
+import io.balsa.raft.CommandValidator;
+import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.FileSnapshots;
+import io.balsa.raft.Levels;
+import io.balsa.raft.QueryHandler;
+import io.balsa.raft.RecordChanges;
+import io.balsa.raft.RecordSink;
+import io.balsa.raft.SnapshotFiles;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateContents;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.call.Call;
+import io.balsa.raft.call.Call.Kind;
+import io.balsa.raft.call.ValueFormat;
+import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.runtime.snapshot.FileSet;
+import io.balsa.raft.runtime.snapshot.SnapshotContent;
+import io.balsa.raft.storage.FileManifest;
+import io.balsa.raft.storage.SnapshotFile;
+import io.balsa.raft.storage.SnapshotSource;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One replica's state machine, and every call that the runtime makes into it (ADR 219). Each method enters its {@link Call}.
+ * {@code CallContextsTest} pins this table, because a replay depends on the rows that open a change.
+ *
+ * <table>
+ *   <caption>The calls. "State" is the group's value format and both of its levels at the applied index.</caption>
+ *   <tr><th>method</th><th>thread</th><th>kind</th><th>context</th><th>change</th></tr>
+ *   <tr><td>apply, applyAll</td><td>apply</td><td>command</td><td>state</td><td>open</td></tr>
+ *   <tr><td>advance</td><td>apply</td><td>time</td><td>state, and the entry's index</td><td>open</td></tr>
+ *   <tr><td>levelChanged</td><td>apply</td><td>level change</td><td>state, at the new levels</td><td>open; a trial's is discarded</td></tr>
+ *   <tr><td>nextDeadline</td><td>apply</td><td>deadline</td><td>state</td><td>that of advance; otherwise discarded</td></tr>
+ *   <tr><td>restore</td><td>apply</td><td>restore</td><td>the snapshot's state</td><td>open</td></tr>
+ *   <tr><td>a read, query, captureView, captureContents, levelTrial</td><td>apply</td><td>query</td><td>state</td><td></td></tr>
+ *   <tr><td>a view's query</td><td>query</td><td>query</td><td>the captured state</td><td></td></tr>
+ *   <tr><td>snapshot, capture</td><td>apply</td><td>capture</td><td>state</td><td></td></tr>
+ *   <tr><td>a snapshot's writer or files</td><td>snapshot</td><td>write</td><td>the captured state</td><td></td></tr>
+ *   <tr><td>a database's trial</td><td>snapshot</td><td>level change</td><td>state, at the new levels</td><td></td></tr>
+ *   <tr><td>bootstrapped</td><td>apply</td><td>command</td><td>the new library level and its default format; the old application
+ *       level</td><td></td></tr>
+ *   <tr><td>commit, flush</td><td>apply</td><td>other</td><td>the application level</td><td></td></tr>
+ *   <tr><td>clear</td><td>apply</td><td>other</td><td>application level 1</td><td></td></tr>
+ *   <tr><td>validate</td><td>any</td><td>validation</td><td>the library level at the end of the log</td><td></td></tr>
+ *   <tr><td>open, close, isRenewal, a writer's close, questions such as usesTime</td><td>any</td><td></td><td>none</td><td></td></tr>
+ * </table>
+ */
+public final class Application {
+
+    /** Decides what a command's exception means. It runs inside the command's call, because an undo follows the command's rules. */
+    @FunctionalInterface
+    public interface Failure {
+
+        /** Returns what {@link #apply} throws. */
+        RuntimeException of(long index, RuntimeException thrown);
+    }
+
+    /** A view of the state, which any thread may query. */
+    public static final class View {
+
+        private final QueryHandler handler;
+        private final Call call;
+
+        private View(QueryHandler handler, Call call) {
+            this.handler = handler;
+            this.call = call;
+        }
+
+        public byte[] query(byte[] bytes) {
+            return answerIn(call, handler, bytes);
+        }
+    }
+
+    /**
+     * A database's trial of a change of level.
+     *
+     * @param work runs on any thread
+     * @param allowsCommands whether commands may be applied meanwhile
+     */
+    public record Trial(Runnable work, boolean allowsCommands) {}
+
+    /** A cleared database must equal a new one. */
+    private static final Call FIRST_LEVEL = Call.NONE.withApplicationLevel(1);
+
+    private final StateMachine machine;
+    private final @Nullable BatchStateMachine batches;
+    private final @Nullable TimedStateMachine timed;
+    private final @Nullable DurableStateMachine database;
+    private final @Nullable FileSnapshots files;
+    private final @Nullable QueryHandler queries;
+    private final ChangeScope changes = ChangeScope.ofNode();
+
+    // The frequent calls on the applied state. Used by the apply thread.
+    private Call command = Call.NONE;
+    private Call query = Call.NONE;
+    private Call deadline = Call.NONE;
+
+    /** Calls nothing yet. */
+    public Application(StateMachine machine) {
+        this.machine = machine;
+        batches = machine instanceof BatchStateMachine own ? own : null;
+        timed = machine instanceof TimedStateMachine own ? own : null;
+        database = machine instanceof DurableStateMachine own ? own : null;
+        files = machine instanceof FileSnapshots own ? own : null;
+        queries = machine instanceof QueryHandler own ? own : null;
+    }
+
+    /** The node starts. From now on, only its changes may write the state. */
+    public void start() {
+        changes.start();
+        TypedState.of(machine).ifPresent(state -> state.join(changes));
+    }
+
+    /** Sets the format and the levels of the applied state, which later calls see. */
+    public void setState(ValueFormat format, int applicationLevel) {
+        changes.setFormat(format);
+        command = Call.of(Kind.COMMAND, format, applicationLevel);
+        query = Call.of(Kind.QUERY, format, applicationLevel);
+        deadline = timed == null ? Call.NONE : Call.of(Kind.DEADLINE, format, applicationLevel);
+    }
+
+    private Call onState(Kind kind) {
+        return Call.of(kind, command.format(), command.applicationLevel());
+    }
+
+    public ChangeScope changes() {
+        return changes;
+    }
+
+    // --- what the state machine is; any thread ---
+
+    public boolean isWitness() {
+        return machine instanceof NoApplication;
+    }
+
+    public boolean appliesBatches() {
+        return batches != null;
+    }
+
+    public boolean usesTime() {
+        return timed != null && timed.usesTime();
+    }
+
+    public boolean isDatabase() {
+        return database != null;
+    }
+
+    public boolean hasFileSnapshots() {
+        return files != null;
+    }
+
+    public boolean takesFullSnapshots() {
+        return database != null && database.takesFullSnapshots();
+    }
+
+    public String engineVersion() {
+        return database == null ? "" : database.engineVersion();
+    }
+
+    /** Whether a new application level needs a trial, which {@link #levelTrial} or {@link #tryLevel} runs. */
+    public boolean wantsTrial() {
+        return database != null || changes.wantsTrial();
+    }
+
+    /** The argument of {@link #query} that stands for the state machine. */
+    public Optional<QueryHandler> queryHandler() {
+        return Optional.ofNullable(queries);
+    }
+
+    /** The state machine as an interface that it may have besides its own, such as that of a validator. */
+    public <T> Optional<T> as(Class<T> type) {
+        return type.isInstance(machine) ? Optional.of(type.cast(machine)) : Optional.empty();
+    }
+
+    /**
+     * Whether groups must not share this state machine. Queries and deadlines would expose the mixed state at once, so those state machines
+     * are asked for a snapshot. That may overlap the other group's apply thread, as every call of the second group would.
+     */
+    public boolean showsState() {
+        return database != null
+                || (files != null && files.capturesFiles())
+                || ((queries != null || timed != null)
+                        && FIRST_LEVEL.run(() -> StatelessSnapshot.findsContent(machine)));
+    }
+
+    // --- before a command is appended; any thread ---
+
+    /** Runs a validator at the library level at which the command would be applied. */
+    public static void validate(CommandValidator validator, ByteBuffer command, int libraryLevel) {
+        Call outer = Call.ofValidation(libraryLevel).enter();
+        try {
+            validator.validate(command);
+        } finally {
+            Call.leave(outer);
+        }
+    }
+
+    public boolean mayHaveRenewals() {
+        return timed != null;
+    }
+
+    public boolean isRenewal(ByteBuffer payload) {
+        return timed != null && timed.isRenewal(payload);
+    }
+
+    // --- entries ---
+
+    public byte @Nullable [] apply(Command next, Failure failure) {
+        Call outer = beginChange(command);
+        try {
+            changes.beginCommand();
+            return machine.apply(next);
+        } catch (RuntimeException e) {
+            throw failure.of(next.index(), e);
+        } finally {
+            endChange(outer);
+        }
+    }
+
+    /** Applies a batch. {@code results} reads the returned list inside the call, because that list may compute its elements. */
+    public List<byte[]> applyAll(List<Command> commands, UnaryOperator<List<byte[]>> results) {
+        Call outer = beginChange(command);
+        try {
+            return results.apply(Objects.requireNonNull(batches).applyAll(commands));
+        } finally {
+            endChange(outer);
+        }
+    }
+
+    /** Applies the time entry at this index, and returns the next deadline. */
+    public long advance(long index, long now) {
+        TimedStateMachine clock = Objects.requireNonNull(timed);
+        Call outer = beginChange(command.atTimeEntry(index));
+        try {
+            clock.advance(now);
+            return deadline.run(clock::nextDeadline);
+        } finally {
+            endChange(outer);
+        }
+    }
+
+    /** Asks between entries. Replicas ask at different indexes, so what the state machine writes is discarded. */
+    public long nextDeadline() {
+        Call outer = Call.NONE.withApplicationLevel(deadline.applicationLevel()).enter();
+        try {
+            changes.openDiscarded();
+            try {
+                return Objects.requireNonNull(timed).nextDeadline();
+            } finally {
+                changes.closeDiscarded();
+            }
+        } finally {
+            Call.leave(outer);
+        }
+    }
+
+    /** The applied state has just left this application level. */
+    public void levelChanged(int from) {
+        Call outer = beginChange(onState(Kind.LEVEL_CHANGE));
+        try {
+            machine.levelChanged(from, command.applicationLevel());
+        } finally {
+            endChange(outer);
+        }
+    }
+
+    private Call beginChange(Call call) {
+        Call outer = call.enter();
+        changes.open(call.stateLevel());
+        return outer;
+    }
+
+    private void endChange(Call outer) {
+        Call.leave(outer);
+        changes.close(); // last, because it may throw
+    }
+
+    // --- reads ---
+
+    /** Runs a caller's own code on the applied state. */
+    public <T> T read(Supplier<T> code) {
+        return query.run(code);
+    }
+
+    /** Runs an encoded query on the applied state, and returns a copy of the answer. */
+    public byte[] query(QueryHandler handler, byte[] bytes) {
+        return answerIn(query, handler, bytes);
+    }
+
+    private static byte[] answerIn(Call call, QueryHandler handler, byte[] bytes) {
+        Call outer = call.enter();
+        try {
+            return answerInRead(handler, bytes);
+        } finally {
+            Call.leave(outer);
+        }
+    }
+
+    /** Like {@link #query}, for code that {@link #read} runs. */
+    public static byte[] answerInRead(QueryHandler handler, byte[] bytes) {
+        return Objects.requireNonNull(handler.query(bytes), "the query handler returned null")
+                .clone();
+    }
+
+    /** A view of the applied state; empty if the state machine has none, or if the check refuses it. */
+    public Optional<View> captureView(ViewCheck check) {
+        Call outer = Call.NONE.withApplicationLevel(query.applicationLevel()).enter();
+        try {
+            return check.capture(Objects.requireNonNull(queries)).map(handler -> new View(handler, query));
+        } finally {
+            Call.leave(outer);
+        }
+    }
+
+    Optional<StateContents> captureContents() throws IOException {
+        Call outer = query.enter();
+        try {
+            return machine.captureContents();
+        } finally {
+            Call.leave(outer);
+        }
+    }
+
+    // --- trials of a new level, on the applied state ---
+
+    /** Tries the change of tables, and discards its writes. {@code onStep} runs whenever a row is used, and may throw to end the trial. */
+    public void tryLevel(int from, ValueFormat format, Levels next, Runnable onStep) {
+        Call outer = query.enter();
+        try {
+            changes.tryLevel(from, changeTo(format, next), onStep);
+        } finally {
+            Call.leave(outer);
+        }
+    }
+
+    /** Asks the database for its trial; empty if it needs none. */
+    public Optional<Trial> levelTrial(int from, ValueFormat format, Levels next) {
+        Call change = changeTo(format, next);
+        return read(() -> database().levelTrial(from, next.application()))
+                .map(work -> new Trial(() -> runIn(change, work), work instanceof UnpausedTrial));
+    }
+
+    private static Call changeTo(ValueFormat format, Levels next) {
+        return Call.of(Kind.LEVEL_CHANGE, format.withLevel(next.library()), next.application());
+    }
+
+    private static void runIn(Call call, Runnable code) {
+        Call outer = call.enter();
+        try {
+            code.run();
+        } finally {
+            Call.leave(outer);
+        }
+    }
+
+    // --- snapshots ---
+
+    /**
+     * Captures the applied state in the form that its library level allows.
+     *
+     * @param isShared whether other groups use the state machine too, so that its snapshot must be empty
+     */
+    public Optional<SnapshotWriter> capture(boolean isShared) {
+        Call write = onState(Kind.WRITE);
+        Call outer = onState(Kind.CAPTURE).enter();
+        try {
+            Optional<SnapshotWriter> view =
+                    files != null && LibraryFeature.FILE_SETS.isActiveAt(write.stateLevel()) && files.capturesFiles()
+                            ? Optional.of(new FileSet(files.capture()))
+                            : machine.snapshot().map(writer -> new Writer(writer, write));
+            return isShared ? view.map(StatelessSnapshot::new) : view;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            Call.leave(outer);
+        }
+    }
+
+    /** Its codecs know that they write a snapshot, so they refuse a value that a restore would change (ADR 95). */
+    private record Writer(SnapshotWriter writer, Call call) implements SnapshotWriter {
+
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            writeIn(call, () -> writer.writeTo(out));
+        }
+
+        @Override
+        public void close() {
+            writer.close();
+        }
+    }
+
+    private static void writeIn(Call call, FileSet.Work work) throws IOException {
+        Call outer = call.enter();
+        try {
+            work.run();
+        } finally {
+            Call.leave(outer);
+        }
+    }
+
+    /**
+     * Replaces the state with a snapshot that has this format and application level.
+     *
+     * @param content was opened on {@code source}
+     * @param verifyRest runs last, before other threads can read the restored state
+     */
+    public void restore(
+            ValueFormat format,
+            int applicationLevel,
+            SnapshotContent.Opened content,
+            SnapshotSource source,
+            Runnable onProgress,
+            SnapshotFile.Progress verifyRest)
+            throws IOException {
+        Call outer = beginChange(Call.of(Kind.RESTORE, format, applicationLevel).reportingTo(onProgress));
+        try {
+            if (files != null) {
+                restoreFiles(files, content, source);
+            } else if (content.files().isPresent()) {
+                throw new IOException("the snapshot is a file set, but this node's state machine does not implement"
+                        + " FileSnapshots; run the version of the application that wrote it");
+            } else {
+                machine.restore(content.state());
+            }
+            verifyRest.step();
+        } finally {
+            endChange(outer);
+        }
+    }
+
+    private static void restoreFiles(FileSnapshots machine, SnapshotContent.Opened content, SnapshotSource source)
+            throws IOException {
+        PushbackInputStream in = new PushbackInputStream(content.state(), FileManifest.PREFIX_BYTES);
+        if (content.files().isPresent()) {
+            machine.restore(new SnapshotFiles(content.files().get(), in, source::link));
+        } else if (SnapshotContent.isFileSet(in)) {
+            // The default snapshot() wrote this, and restore(InputStream) may be overridden for an older format.
+            machine.restore(new SnapshotFiles(FileManifest.read(in).entries(), in, SnapshotFiles.Linker.NONE));
+        } else {
+            machine.restore(in);
+        }
+    }
+
+    // --- a database ---
+
+    public void openDatabase(RecordSink stored) {
+        database().open(stored);
+    }
+
+    /** The entry that completes a new cluster's bootstrap is being applied to a state of this application level. */
+    public void bootstrapped(long seed, int applicationLevel) {
+        runIn(
+                Call.ofCommand(command.entryLevel()).withApplicationLevel(applicationLevel),
+                () -> database().bootstrapped(seed));
+    }
+
+    public void commit(RecordChanges records) {
+        runIn(
+                Call.NONE.withApplicationLevel(command.applicationLevel()),
+                () -> database().commit(records));
+    }
+
+    public void flush() {
+        runIn(Call.NONE.withApplicationLevel(command.applicationLevel()), database()::flush);
+    }
+
+    public void clear() {
+        runIn(FIRST_LEVEL, database()::clear);
+    }
+
+    public void closeDatabase() {
+        database().close();
+    }
+
+    private DurableStateMachine database() {
+        return Objects.requireNonNull(database, "the state machine is no database");
+    }
+}
