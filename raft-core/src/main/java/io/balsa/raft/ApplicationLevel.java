@@ -26,8 +26,9 @@ public final class ApplicationLevel {
 
     /**
      * The level of the state that this thread is working on. A command sees the level at its index, on every node and in every replay.
-     * A query, a snapshot's capture and its {@link SnapshotWriter} see the level of the state that they read. {@code restore} sees the
-     * snapshot's level, {@code levelChanged} the level that is being activated, and a migration the level that it belongs to.
+     * A query, a snapshot's capture and its {@link SnapshotWriter} or {@link FileCapture} see the level of the state that they read.
+     * {@code restore} sees the snapshot's level, {@code levelChanged} the level that is being activated, and a migration the
+     * level that it belongs to.
      *
      * @throws IllegalStateException outside those calls, as in a constructor, a validator, {@link StateContents#writeTo} or a thread of
      *     the application's own. Code outside the state machine can ask {@link RaftNode#levels}, whose answer depends on the node and the time

@@ -76,8 +76,8 @@ final class CallContextsTest {
             writeTo        | write   | 2    | GROUP  | closed
             closeWriter    | other   | none | LATEST | closed
             capture        | capture | 2    | GROUP  | closed
-            files          | other   | none | LATEST | closed
-            openFile       | other   | none | LATEST | closed
+            files          | write   | 2    | GROUP  | closed
+            openFile       | write   | 2    | GROUP  | closed
             restore        | restore | 2    | GROUP  | open
             """;
 

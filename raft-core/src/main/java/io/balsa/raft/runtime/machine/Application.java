@@ -381,7 +381,7 @@ public final class Application {
         try {
             Optional<SnapshotWriter> view =
                     files != null && LibraryFeature.FILE_SETS.isActiveAt(write.stateLevel()) && files.capturesFiles()
-                            ? Optional.of(new FileSet(files.capture()))
+                            ? Optional.of(new FileSet(files.capture(), work -> writeIn(write, work)))
                             : machine.snapshot().map(writer -> new Writer(writer, write));
             return isShared ? view.map(StatelessSnapshot::new) : view;
         } catch (IOException e) {

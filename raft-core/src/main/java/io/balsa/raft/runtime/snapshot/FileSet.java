@@ -5,8 +5,12 @@ import io.balsa.raft.SnapshotWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** A capture that the cluster's level allows to be stored as a file set. */
-public record FileSet(FileCapture capture) implements SnapshotWriter {
+/**
+ * A capture that the cluster's level allows to be stored as a file set.
+ *
+ * @param writing must run whatever lists or reads the capture's files
+ */
+public record FileSet(FileCapture capture, Writing writing) implements SnapshotWriter {
 
     /** Code that reads a snapshot from the application. */
     @FunctionalInterface
@@ -14,9 +18,15 @@ public record FileSet(FileCapture capture) implements SnapshotWriter {
         void run() throws IOException;
     }
 
+    /** Runs work with the levels of the captured state. */
+    @FunctionalInterface
+    public interface Writing {
+        void run(Work work) throws IOException;
+    }
+
     @Override
     public void writeTo(OutputStream out) throws IOException {
-        capture.writeTo(out);
+        writing.run(() -> capture.writeTo(out));
     }
 
     @Override

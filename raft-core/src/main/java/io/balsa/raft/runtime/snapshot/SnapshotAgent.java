@@ -207,7 +207,9 @@ public final class SnapshotAgent extends AbstractAgent {
     private void fill(SnapshotSink sink, Capture capture) throws IOException {
         if (capture.view instanceof FileSet set) {
             SnapshotFile.Progress progress = this::checkCancelled;
-            sink.writeFiles(SnapshotContent.files(capture.sections, set.capture(), progress), progress);
+            set.writing()
+                    .run(() -> sink.writeFiles(
+                            SnapshotContent.files(capture.sections, set.capture(), progress), progress));
         } else {
             write(capture, new SnapshotStreams.Output(sink, this::checkCancelled));
         }

@@ -27,22 +27,24 @@ final class LinkedSnapshot {
     LinkedSnapshot(FileSnapshots machine, Path directory) throws IOException {
         this.directory = directory;
         FileCapture capture = machine.capture();
-        NoLevel.run(() -> store(capture));
+        try {
+            store(capture);
+        } finally {
+            NoLevel.run(capture::close);
+        }
     }
 
     private void store(FileCapture capture) throws IOException {
-        try (capture) {
-            for (SnapshotFile file : capture.files()) {
-                ByteArrayOutputStream content = new ByteArrayOutputStream();
-                entries.add(file.scan(block ->
-                        content.write(block.array(), block.arrayOffset() + block.position(), block.remaining())));
-                content.writeTo(contents);
-                if (file.linkSource().isPresent()) {
-                    Files.createLink(
-                            directory.resolve(file.name()), file.linkSource().get());
-                } else {
-                    Files.write(directory.resolve(file.name()), content.toByteArray());
-                }
+        for (SnapshotFile file : capture.files()) {
+            ByteArrayOutputStream content = new ByteArrayOutputStream();
+            entries.add(file.scan(
+                    block -> content.write(block.array(), block.arrayOffset() + block.position(), block.remaining())));
+            content.writeTo(contents);
+            if (file.linkSource().isPresent()) {
+                Files.createLink(
+                        directory.resolve(file.name()), file.linkSource().get());
+            } else {
+                Files.write(directory.resolve(file.name()), content.toByteArray());
             }
         }
     }
