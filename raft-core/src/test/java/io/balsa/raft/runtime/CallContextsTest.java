@@ -66,10 +66,10 @@ final class CallContextsTest {
             applyAll       | entry   | 2    | GROUP  | open
             apply          | entry   | 2    | GROUP  | open
             levelChanged   | entry   | 2    | GROUP  | open
-            nextDeadline   | other   | 2    | LATEST | open
+            nextDeadline   | entry   | 2    | GROUP  | open
             read           | other   | 2    | GROUP  | closed
             query          | other   | 2    | GROUP  | closed
-            captureView    | other   | 2    | LATEST | closed
+            captureView    | other   | 2    | GROUP  | closed
             view           | other   | 2    | GROUP  | closed
             verify         | other   | 2    | GROUP  | closed
             snapshot       | capture | 2    | GROUP  | closed
@@ -83,7 +83,6 @@ final class CallContextsTest {
 
     private static final String WITH_LOG_TIME = """
             advance        | entry   | 2    | GROUP  | open
-            nextDeadline   | entry   | 2    | GROUP  | open
             """;
 
     private static final String OF_A_DATABASE = """

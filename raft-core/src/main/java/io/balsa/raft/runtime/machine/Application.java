@@ -256,7 +256,7 @@ public final class Application {
 
     /** Asks between entries. Replicas ask at different indexes, so what the state machine writes is discarded. */
     public long nextDeadline() {
-        Call outer = Call.NONE.withApplicationLevel(deadline.applicationLevel()).enter();
+        Call outer = deadline.enter();
         try {
             changes.openDiscarded();
             try {
@@ -319,7 +319,7 @@ public final class Application {
 
     /** A view of the applied state; empty if the state machine has none, or if the check refuses it. */
     public Optional<View> captureView(ViewCheck check) {
-        Call outer = Call.NONE.withApplicationLevel(query.applicationLevel()).enter();
+        Call outer = query.enter();
         try {
             return check.capture(Objects.requireNonNull(queries)).map(handler -> new View(handler, query));
         } finally {
