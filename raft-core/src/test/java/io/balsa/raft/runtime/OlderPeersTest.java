@@ -122,6 +122,7 @@ final class OlderPeersTest {
 
         assertRefuses(cluster.node(leader), old);
         assertThat(command).isNotDone();
+        assertThat(cluster.node(old).health().ready()).isFalse();
 
         restart(old, SupportedLevels.DEFAULT);
 

@@ -86,7 +86,7 @@ public final class Doctor {
             return exitCode;
         }
 
-        /** Every name under which a release has reported this finding, the current one first. */
+        /** This finding's name, and then its more general name if it has one. */
         List<String> names() {
             return switch (this) {
                 case APPLY_FAILED -> List.of(name(), SERVER_DOWN.name());
@@ -177,6 +177,7 @@ public final class Doctor {
                 .or(this::wrongAddress)
                 .or(this::brokenLinks)
                 .or(() -> apply.stuck(neverApplied))
+                .or(() -> ownProblem("LEVEL_NOT_SUPPORTED", Finding.UNHEALTHY, "see docs/operating/upgrades.md"))
                 .or(groups::repair)
                 .or(this::behind)
                 .or(hosts.isEmpty() ? this::lag : () -> ownProblem("PEER_LAGS", Finding.LAGGING, "check that host"))

@@ -118,6 +118,22 @@ class BootstrapFindingsTest {
     }
 
     @Test
+    @DisplayName("names a refused release instead of the lag that follows from it")
+    void refusedRelease() {
+        ObjectNode leader = holder(1, 50_000).put("role", "leader").put("leaderId", 1);
+        leader.withArray("/problems")
+                .removeAll()
+                .addObject()
+                .put("kind", "LEVEL_NOT_SUPPORTED")
+                .put("sentence", "node 2 runs a release before 8");
+
+        Diagnosis diagnosis = doctor(0, leader, holder(2, 9).put("leaderId", 1)).diagnose();
+
+        assertThat(diagnosis.finding()).isEqualTo(Finding.UNHEALTHY);
+        assertThat(diagnosis.sentence()).contains("node 2 runs a release before 8");
+    }
+
+    @Test
     @DisplayName("reports a lost quorum only if the voters are still empty after it saw a commit")
     void commitDuringTheSurvey() throws InterruptedException {
         List<JsonNode> early = List.of(waiting(1), waiting(2), holder(3, 9));

@@ -20,6 +20,8 @@ import io.balsa.raft.transport.Transport;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import io.balsa.raft.cluster.NodeId;
 
 /** Encodes messages as frames and sends each in its lane. Thread-safe. */
 public final class Sender {
@@ -30,9 +32,12 @@ public final class Sender {
     private final Transport transport;
     private final Probe probe;
     private final Function<Message, byte[]> stamps;
+    private final Predicate<NodeId> refused;
     private volatile boolean repliesOvertake;
 
-    public Sender(Transport transport, Probe probe, Function<Message, byte[]> stamps) {
+    /** A {@code refused} peer is sent nothing, because heartbeats would keep it ready while it never catches up. */
+    public Sender(Transport transport, Probe probe, Function<Message, byte[]> stamps, Predicate<NodeId> refused) {
+        this.refused = refused;
         this.transport = transport;
         this.probe = probe;
         this.stamps = stamps;
@@ -47,6 +52,9 @@ public final class Sender {
     }
 
     public void send(Message message) {
+        if (refused.test(message.to())) {
+            return;
+        }
         probe.onSend(message);
         List<ByteBuffer> parts = MessageCodec.encode(stamps.apply(message), message);
         boolean overtakes = repliesOvertake

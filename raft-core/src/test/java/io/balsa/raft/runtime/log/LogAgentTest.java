@@ -57,7 +57,7 @@ class LogAgentTest {
     private long nowNanos;
     private final LogAgent agent = new LogAgent(
             storage,
-            new Sender(transport, Probe.NONE, message -> new byte[0]),
+            new Sender(transport, Probe.NONE, message -> new byte[0], peer -> false),
             input -> {
                 trace.add(
                         input instanceof Input.Persisted persisted
