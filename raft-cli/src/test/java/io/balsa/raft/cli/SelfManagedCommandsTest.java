@@ -3,7 +3,6 @@ package io.balsa.raft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpServer;
 import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cli.common.ExitCode;
@@ -12,10 +11,7 @@ import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.remote.admin.AdminClient;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

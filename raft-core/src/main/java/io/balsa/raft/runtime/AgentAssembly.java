@@ -119,7 +119,8 @@ final class AgentAssembly {
         diskSpace = new DiskSpaceCheck(parts.storage(), seams.clock(), this::freeSpaceForCommand);
         commandCheck = new CommandCheck(
                 parts, state.replicated.application(), seams.clock(), state.history.stamper()::appendedLibraryLevel);
-        sender = new Sender(parts.transport(), seams.probe(), state.history.stamper()::stampFor, state.history.links()::isTooOld);
+        sender = new Sender(
+                parts.transport(), seams.probe(), state.history.stamper()::stampFor, state.history.links()::isTooOld);
         droppedFrames = new DroppedFrameLog(parts.self(), seams.clock());
         completer = Completer.of(parts, seams.probe());
         log = logAgent();

@@ -135,8 +135,7 @@ final class MissingDocumentTest {
         assertThat(onNewThread(Store::decodeAfterAnExport).body())
                 .as("on a thread that has worked for another state")
                 .isEmpty();
-        assertThat(node.levels().orElseThrow().library())
-                .isEqualTo(1);
+        assertThat(node.levels().orElseThrow().library()).isEqualTo(1);
         assertThat(store.seen)
                 .containsOnly("check present", "command present", "row present", "helper present", "query present");
 

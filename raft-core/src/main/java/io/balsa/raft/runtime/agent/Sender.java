@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.agent;
 
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.AppendEntriesRejected;
@@ -21,7 +22,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import io.balsa.raft.cluster.NodeId;
 
 /** Encodes messages as frames and sends each in its lane. Thread-safe. */
 public final class Sender {
