@@ -149,6 +149,23 @@ final class OlderPeersTest {
     }
 
     @Test
+    void theProblemEndsWhenTheOlderProcessIsGoneOrUpgraded() {
+        try (SteppedNode node = new SteppedNode(3).start().lead()) {
+            LevelReply fromTwo = new LevelReply(TWO, ONE, LevelProbe.NO_SURVEY);
+            node.transport.receiveUnstamped(fromTwo);
+            node.transport.receiveUnstamped(new LevelReply(SteppedNode.THREE, ONE, LevelProbe.NO_SURVEY));
+            node.agents.runAll();
+            assertRefuses(node.node, 2);
+
+            node.transport.receiver().onUnreachable(SteppedNode.THREE);
+            node.receive(fromTwo);
+
+            assertThat(node.node.health().has(RaftHealth.Kind.LEVEL_NOT_SUPPORTED))
+                    .isFalse();
+        }
+    }
+
+    @Test
     void release1IsKnownByItsReplyWithoutAStamp() {
         try (SteppedNode leader = new SteppedNode(3).start().lead()) {
             leader.transport.receiveUnstamped(new LevelReply(SteppedNode.THREE, ONE, LevelProbe.NO_SURVEY));

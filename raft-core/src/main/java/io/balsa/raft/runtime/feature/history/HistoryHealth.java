@@ -76,8 +76,8 @@ public final class HistoryHealth {
                         + "; upgrade node " + id.value());
     }
 
-    /** The peer replicates this node's log, which ends its problem. */
-    void onAcknowledged(NodeId id) {
+    /** Ends the peer's problem, because it replicates this node's log or its old process is gone. */
+    void clear(NodeId id) {
         findings.remove(id);
     }
 
