@@ -66,9 +66,10 @@ final class Cluster {
     private final long syncNanos;
     private long originNanos;
 
-    Cluster(Workload workload) {
+    /** Each {@code timing} gives the same workload other delays on the network and the disks. */
+    Cluster(Workload workload, int timing) {
         this.workload = workload;
-        draws = Draws.stream(workload.seed(), "cluster");
+        draws = Draws.stream(workload.seed(), timing == 0 ? "cluster" : "cluster" + timing);
         world = new World(Draws.stream(workload.seed(), "ties"), Optional.empty());
         RaftConfig.Builder settings = RaftConfig.builder()
                 .forwardProposals(workload.route().forwards())

@@ -92,8 +92,12 @@ final class HealthyRun {
     }
 
     HealthyRun(Workload workload) {
+        this(workload, /* timing= */ 0);
+    }
+
+    HealthyRun(Workload workload, int timing) {
         this.workload = workload;
-        cluster = new Cluster(workload);
+        cluster = new Cluster(workload, timing);
         traffic = new Traffic(cluster);
     }
 
