@@ -22,7 +22,6 @@ final class PackageLayoutTest {
                 "io.balsa.raft.examples.kvstore",
                 Map.of(
                         "state", List.of(),
-                        "live", List.of(),
                         "protocol", List.of("state"),
                         "client", List.of("state", "protocol"),
                         "http", List.of("state", "protocol"),

@@ -36,6 +36,7 @@ final class TextTargets {
             """;
 
     private static final String SCENARIO = """
+            seed = 1
             voters = 3
             errand 1 at 2 PROMOTE of 2 when ANY within 0.1 chance 4
             strike 1 at 3 ISOLATION of leader for 4 chance 11

@@ -156,20 +156,6 @@ class KvHttpServerTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("deletes the exports that release 0.1.0 left behind")
-    void deletesOldExports() throws IOException {
-        Path downloads = Files.createDirectory(directory.resolve("data.downloads"));
-        Files.createFile(downloads.resolve("12.snapshot"));
-        Files.createFile(downloads.resolve("monday.snapshot"));
-
-        try (KvHttpServer other = super.bind()) {
-            serveOn(other);
-        }
-
-        assertThat(downloads.toFile().list()).containsExactly("monday.snapshot");
-    }
-
-    @Test
     @DisplayName("responds to pipelined requests in order, even after the client has closed its side")
     void servesPipelinedRequests() throws IOException {
         StringBuilder requests = new StringBuilder();

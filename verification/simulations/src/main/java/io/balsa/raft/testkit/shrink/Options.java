@@ -133,7 +133,7 @@ final class Options {
         values.put("snapshots.everyEntries", Long.toString(snapshots.everyEntries()));
         values.put("snapshots.everyBytes", Long.toString(snapshots.everyBytes()));
         values.put("snapshots.trailingEntries", Long.toString(snapshots.trailingEntries()));
-        values.put("snapshots.pieceBytes", Integer.toString(snapshots.chunkBytes()));
+        values.put("snapshots.chunkBytes", Integer.toString(snapshots.chunkBytes()));
         values.put("snapshots.bytesPerSecond", Long.toString(snapshots.bytesPerSecond()));
         values.put("snapshots.compress", Boolean.toString(snapshots.compress()));
     }
@@ -260,7 +260,7 @@ final class Options {
                 .everyEntries(longValue("snapshots.everyEntries"))
                 .everyBytes(longValue("snapshots.everyBytes"))
                 .trailingEntries(longValue("snapshots.trailingEntries"))
-                .chunkBytes(intValue("snapshots.pieceBytes"))
+                .chunkBytes(intValue("snapshots.chunkBytes"))
                 .bytesPerSecond(longValue("snapshots.bytesPerSecond"))
                 .compress(flag("snapshots.compress"))
                 .build();
