@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -56,6 +57,12 @@ class TableThreadsTest {
         final StateTable<ByteBuffer, Long> byBytes = declareTable(
                 "rows-by-bytes", Codec.<ByteBuffer>of(key -> new byte[] {key.get(0)}, ByteBuffer::wrap), Codec.int64());
         volatile Runnable next = () -> {};
+        volatile boolean isConcurrent;
+
+        @Override
+        protected boolean readsConcurrently() {
+            return isConcurrent;
+        }
 
         @Override
         public Optional<SnapshotWriter> snapshot() {
@@ -175,6 +182,24 @@ class TableThreadsTest {
         assertThat(read.get()).isTrue();
         assertThat(scan.get()).isEqualTo(200);
         assertThatThrownBy(write::get).hasMessageContaining(OUTSIDE);
+    }
+
+    @Test
+    void sizeInAPoolWaitsForNoCommandOfAMachineThatReadsConcurrently() throws Exception {
+        machine.isConcurrent = true;
+        CompletableFuture<Applied> command = propose(() -> {
+            rows.remove(1L);
+            spin();
+        });
+        await().until(() -> rows.size() == 199);
+        ForkJoinPool pool = new ForkJoinPool(1);
+
+        try {
+            assertThat(CompletableFuture.supplyAsync(rows::size, pool)).succeedsWithin(PATIENCE).isEqualTo(199L);
+        } finally {
+            pool.shutdown();
+        }
+        assertThat(command).isNotDone();
     }
 
     @Test
