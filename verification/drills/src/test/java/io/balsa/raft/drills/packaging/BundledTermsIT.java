@@ -43,7 +43,10 @@ final class BundledTermsIT {
                 .satisfiesExactlyInAnyOrder(
                         problem -> assertThat(problem).startsWith("org/example/ has no terms"),
                         problem -> assertThat(problem).startsWith("picocli/shaded/other/ has no terms"),
-                        problem -> assertThat(problem).contains("Apache-2.0.txt"),
+                        problem -> assertThat(problem).contains("jackson/NOTICE", "Apache-2.0.txt"),
+                        problem -> assertThat(problem).contains("micrometer/NOTICE", "Apache-2.0.txt"),
+                        problem -> assertThat(problem).contains("picocli/NOTICE", "Apache-2.0.txt"),
+                        problem -> assertThat(problem).contains("prometheus/NOTICE", "Apache-2.0.txt"),
                         problem -> assertThat(problem).contains("info.picocli"));
     }
 }
