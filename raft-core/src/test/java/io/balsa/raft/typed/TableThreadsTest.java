@@ -195,7 +195,9 @@ class TableThreadsTest {
         ForkJoinPool pool = new ForkJoinPool(1);
 
         try {
-            assertThat(CompletableFuture.supplyAsync(rows::size, pool)).succeedsWithin(PATIENCE).isEqualTo(199L);
+            assertThat(CompletableFuture.supplyAsync(rows::size, pool))
+                    .succeedsWithin(PATIENCE)
+                    .isEqualTo(199L);
         } finally {
             pool.shutdown();
         }
