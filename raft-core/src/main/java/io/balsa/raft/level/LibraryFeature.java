@@ -48,7 +48,7 @@ public enum LibraryFeature {
     EMPTY_REFERENCES(6);
 
     /** The highest library level that this release supports. */
-    public static final int LATEST_LEVEL = 6;
+    public static final int LATEST_LEVEL = 7;
 
     private final int level;
 
