@@ -12,9 +12,12 @@ import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.typed.TableMachines.Bare;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +133,76 @@ class WrappedViewsTest {
             assertThat(answersOf(wrapped(kinds))).containsOnly(kinds.replace("P", "") + " on a view");
             assertThat(log.containing(WARNING)).isEmpty();
         }
+    }
+
+    /** Forwards every method, as the base class of an application's wrappers does. */
+    private static class Forwarding implements StateMachine, QueryHandler {
+        final StateMachine inner;
+
+        Forwarding(StateMachine inner) {
+            this.inner = inner;
+        }
+
+        @Override
+        public byte[] apply(Command command) {
+            return inner.apply(command);
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            return ((QueryHandler) inner).query(query);
+        }
+
+        @Override
+        public Optional<QueryHandler> captureView() {
+            return ((QueryHandler) inner).captureView();
+        }
+    }
+
+    private static StateMachine mapping(StateMachine machine, UnaryOperator<QueryHandler> mapper) {
+        return new Forwarding(machine) {
+            @Override
+            public Optional<QueryHandler> captureView() {
+                return ((QueryHandler) inner).captureView().map(mapper);
+            }
+        };
+    }
+
+    @Test
+    void isUsedIfTheWrapperRunsItOnAnotherThread() {
+        UnaryOperator<QueryHandler> moving = view -> query -> CompletableFuture.supplyAsync(() -> view.query(query)).join();
+
+        assertThat(answersOf(mapping(wrapped(""), moving))).containsOnly(" on a view");
+        assertThat(answersOf(mapping(wrapped("M"), moving))).containsOnly("M on a view");
+        assertThat(answersOf(mapping(wrapped("F"), moving))).containsOnly("F on the state");
+    }
+
+    @Test
+    void isNotUsedIfOneWrapperAddsTwoHandlersAndAProxyNone() {
+        StateMachine twice = mapping(wrapped(""), view -> {
+            QueryHandler first = query -> view.query(query.clone());
+            return query -> first.query(query.clone());
+        });
+        StateMachine proxy = (StateMachine) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {StateMachine.class, QueryHandler.class},
+                (unused, method, arguments) -> method.invoke(twice, arguments));
+
+        assertThat(answersOf(twice)).containsOnly(" on a view");
+        assertThat(answersOf(proxy)).containsOnly(" on the state");
+    }
+
+    /** The stack is the same as if the outer wrapper had called {@code super.captureView()}. */
+    @Test
+    void isNotUsedIfAWrapperInheritsTheForwardingFromAnotherWrappersBaseClass() {
+        StateMachine guard = new Forwarding(wrapped("")) {
+            @Override
+            public byte[] query(byte[] query) {
+                return "forbidden".getBytes(UTF_8);
+            }
+        };
+
+        assertThat(answersOf(mapping(guard, view -> query -> view.query(query.clone())))).containsOnly("forbidden");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.machine;
 
 import io.balsa.raft.QueryHandler;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,7 @@ public final class OwnView implements QueryHandler {
         public QueryHandler of(QueryHandler view) {
             ViewCheck check = ViewCheck.onOwnView();
             return check == null || check.equals(passed)
-                    ? new OwnView(this, view, null, 0)
+                    ? new OwnView(this, view, null, List.of())
                     : new OwnView(this, view, check, ViewCheck.capturesOnStack());
         }
     }
@@ -30,9 +31,9 @@ public final class OwnView implements QueryHandler {
     private final Source source;
     private final QueryHandler view;
     private final @Nullable ViewCheck check; // null if there is nothing to check
-    private final long captures;
+    private final List<Class<?>> captures;
 
-    private OwnView(Source source, QueryHandler view, @Nullable ViewCheck check, long captures) {
+    private OwnView(Source source, QueryHandler view, @Nullable ViewCheck check, List<Class<?>> captures) {
         this.source = source;
         this.view = view;
         this.check = check;

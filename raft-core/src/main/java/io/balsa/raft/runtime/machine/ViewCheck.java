@@ -2,6 +2,8 @@ package io.balsa.raft.runtime.machine;
 
 import io.balsa.raft.QueryHandler;
 import java.lang.StackWalker.Option;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -89,27 +91,42 @@ public final class ViewCheck {
         return check;
     }
 
-    static long capturesOnStack() {
+    /** The top-level class of each call of {@code captureView} that this class has led to. */
+    static List<Class<?>> capturesOnStack() {
         return callsOnStack("captureView", "()Ljava/util/Optional;");
     }
 
-    /** Refuses the views, unless this thread's query has come through a handler for each of these calls of {@code captureView}. */
-    void requireHandlers(long captures) {
-        if (callsOnStack("query", "([B)[B") < captures) {
+    /**
+     * Refuses the views, unless this thread's query has come through a handler for each of these calls of {@code captureView}. A handler
+     * that is written in a wrapper's class counts for that class only.
+     */
+    void requireHandlers(List<Class<?>> captures) {
+        List<Class<?>> bare = new ArrayList<>(captures);
+        int others = isBehindBoundary() ? 0 : 1; // some handler has moved the query to this thread
+        for (Class<?> handler : callsOnStack("query", "([B)[B")) {
+            if (!bare.remove(handler) && !captures.contains(handler)) {
+                others++;
+            }
+        }
+        if (bare.size() > others) {
             refuse();
             throw new IllegalStateException(
                     "this view would skip a wrapper's query(), so the node runs the query again");
         }
     }
 
-    /** Counts the calls of a {@link QueryHandler}'s method that this class has led to. */
-    private static long callsOnStack(String method, String descriptor) {
+    private static boolean isBehindBoundary() {
+        return STACK.walk(frames -> frames.anyMatch(frame -> frame.getDeclaringClass().equals(Boundary.class)));
+    }
+
+    private static List<Class<?>> callsOnStack(String method, String descriptor) {
         return STACK.walk(frames -> frames.dropWhile(ViewCheck::isOwn)
                 .takeWhile(frame -> !isOwn(frame))
                 .filter(frame -> QueryHandler.class.isAssignableFrom(frame.getDeclaringClass())
                         && frame.getMethodName().equals(method)
                         && frame.getDescriptor().equals(descriptor))
-                .count());
+                .<Class<?>>map(frame -> frame.getDeclaringClass().getNestHost())
+                .toList());
     }
 
     private static boolean isOwn(StackWalker.StackFrame frame) {
