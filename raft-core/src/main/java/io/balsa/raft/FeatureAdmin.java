@@ -4,7 +4,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Inspects and raises a cluster's feature {@link Levels}. Upgrade every node first, then activate: until then any node can
- * be rolled back. A new cluster starts at library level 6, and no cluster raises its levels by itself.
+ * be rolled back. A new cluster starts at the highest library level that its members support, and no cluster raises its
+ * levels by itself.
  *
  * <p>Any thread may call these methods, and none blocks. Futures complete as those of {@link RaftNode} do.
  */

@@ -72,8 +72,8 @@ public interface RaftHost extends AutoCloseable {
 
     /**
      * Bootstraps a group at these levels or above, so that it can match groups whose levels were raised. Its log then has no entry
-     * of a lower level. Pass the same levels on each initial member, and only levels that all of them support. The library
-     * level of a new group is never below 6.
+     * of a lower level. Pass the same levels on each initial member, and only levels that all of them support. A new group
+     * always starts at the highest library level that its members support.
      *
      * <p>The levels become durable with the group's first entry. A replica that is reopened before then forgets them, and starts
      * the group at its lowest levels if it is elected first. {@link RaftNode#levels} shows the result.

@@ -15,6 +15,9 @@ public interface PeerFacts {
     /** See {@link HistoryFacts#requiresHistoryIds}. */
     boolean requiresHistoryIds();
 
+    /** The highest library level that the sender supports. */
+    int maxLibrary();
+
     long storeId();
 
     /** The receiver's {@linkplain HistoryFacts#isEnrolled enrolled} store, according to the sender's log; 0 if there is none. */

@@ -1,6 +1,6 @@
 package io.balsa.raft.level;
 
-/** The library level that every peer must support. A new group starts at it, and a peer without it is refused (ADR 225). */
+/** The library level that every peer must support. A peer without it is refused (ADR 225). */
 public final class PeerLevel {
 
     /** The highest level of release 8, which no earlier release has. */

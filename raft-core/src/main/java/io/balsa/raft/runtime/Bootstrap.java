@@ -8,6 +8,7 @@ import io.balsa.raft.core.Bootstrapping;
 import io.balsa.raft.identity.FirstElection;
 import io.balsa.raft.identity.StoreOrigin;
 import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.level.PeerLevel;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.StoreMark;
 import io.balsa.raft.runtime.feature.history.FirstEntries;
@@ -125,7 +126,9 @@ record Bootstrap(StoredState state, StoreOrigin origin) {
     /** The core's rules for a bootstrap. */
     Bootstrapping rules(FirstEntries firstEntries, boolean explicit) {
         boolean automatic = FirstElection.isAutomatic(explicit, origin, state.initialMembership());
-        return new Bootstrapping(origin.marked(), automatic, firstEntries.naming(Map.of()));
+        // Only a cluster's sole member starts its log with this entry. Later no-ops repeat it, and every peer must decode those.
+        int library = state.initialMembership().members().size() == 1 ? Integer.MAX_VALUE : PeerLevel.REQUIRED;
+        return new Bootstrapping(origin.marked(), automatic, firstEntries.naming(Map.of(), library));
     }
 
     /** Warns only at bootstrap, because a cluster that grows from three voters to five has to pass through four. */

@@ -226,7 +226,7 @@ final class DiskNode {
         log = new GroupLog(storage, stored, Optional.empty());
         log.recallCommitted(origin.heardOf());
         Bootstrapping bootstrapping = new Bootstrapping(
-                origin.marked(), FirstElection.isAutomatic(explicit, origin, INITIAL), firstEntries.naming(Map.of()));
+                origin.marked(), FirstElection.isAutomatic(explicit, origin, INITIAL), firstEntries.naming(Map.of(), Levels.LATEST_LIBRARY));
         core = new RaftCore(self, SETTINGS, stored, () -> Long.MAX_VALUE / 2, 0, bootstrapping);
         core.recall(CommitRecord.NONE, newStoreId != 0);
         core.step(new Input.InitialStores(log.initialStores()));

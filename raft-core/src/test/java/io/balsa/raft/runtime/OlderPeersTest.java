@@ -64,17 +64,6 @@ final class OlderPeersTest {
                         + " stop all nodes and upgrade them together, or go through release 8");
     }
 
-    @Test
-    void aNewClusterHasLevel6FromItsFirstEntryAlthoughAMemberIsLate() {
-        cluster = new SteppedCluster(3, SteppedNode.config().build());
-        cluster.stop(3);
-
-        long leader = cluster.awaitLeader();
-
-        assertThat(cluster.node(leader).levels()).contains(new Levels(6, 1));
-        assertThat(cluster.propose(leader, "first")).isCompleted();
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
     void anExistingClusterKeepsItsLevel(int level) {

@@ -90,6 +90,11 @@ public record Stamp(
     }
 
     @Override
+    public int maxLibrary() {
+        return supported.maxLibrary();
+    }
+
+    @Override
     public boolean requiresHistoryIds() {
         return LibraryFeature.HISTORY_IDS.isActiveAt(levels.library());
     }

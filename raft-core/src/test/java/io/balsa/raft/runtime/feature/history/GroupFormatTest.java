@@ -241,7 +241,7 @@ final class GroupFormatTest {
                 + "00000000000000030000000000000000";
 
         Bootstrapping.FirstEntry entry =
-                new FirstEntries(Optional.of(state), SELF, voters).naming(Map.of(NodeId.of(2), 11L));
+                new FirstEntries(Optional.of(state), SELF, voters).naming(Map.of(NodeId.of(2), 11L), Levels.LATEST_LIBRARY);
 
         assertThat(HexFormat.of().formatHex(entry.payload())).isEqualTo(hex);
         assertThat(GroupState.decode(bytes(hex)).initialStores())

@@ -101,8 +101,8 @@ public final class SteppedGate {
     }
 
     public void chooseFirstEntry(boolean campaign) {
-        core.step(
-                new Input.FirstEntryChosen(firstEntries.naming(rules.election().stores()), campaign));
+        core.step(new Input.FirstEntryChosen(
+                firstEntries.naming(rules.election().stores(), rules.election().commonLibrary()), campaign));
     }
 
     /** Follows {@link BootstrapGuard#poll}. */
