@@ -74,12 +74,32 @@ public final class RowTree<K extends Comparable<? super K>, V> {
         return at < 0 ? null : Map.entry((K) leaf.key(at), (V) leaf.slot(at));
     }
 
-    /** The tree's own object for this key; null if there is no such row. */
+    /** Where a row was found, so that replacing its value needs no second search. */
+    public static final class Place<K> {
+        private final TreeNode leaf;
+        private final int at;
+        private final long changes;
+        private final K key;
+
+        private Place(TreeNode leaf, int at, long changes, K key) {
+            this.leaf = leaf;
+            this.at = at;
+            this.changes = changes;
+            this.key = key;
+        }
+
+        /** The tree's own key object. */
+        public K key() {
+            return key;
+        }
+    }
+
+    /** Null if there is no such row. */
     @SuppressWarnings("unchecked") // put is the only source of keys
-    public @Nullable K storedKey(K key) {
+    public @Nullable Place<K> placeOf(K key) {
         TreeNode leaf = leafOf(key);
         int at = leaf.find(key);
-        return at < 0 ? null : (K) leaf.key(at);
+        return at < 0 ? null : new Place<>(leaf, at, changes, (K) leaf.key(at));
     }
 
     private TreeNode leafOf(K key) {
@@ -103,6 +123,18 @@ public final class RowTree<K extends Comparable<? super K>, V> {
         }
         V previous = replaced;
         replaced = null;
+        return previous;
+    }
+
+    /** Like {@link #exchange}, with the place where this tree had the key, if any. The tree may have changed since. */
+    @SuppressWarnings("unchecked") // put is the only source of a leaf's slots
+    public @Nullable V exchange(K key, V value, @Nullable Place<K> place) {
+        if (place == null || place.changes != changes || !place.leaf.isWritableIn(generation)) {
+            return exchange(key, value);
+        }
+        changes++;
+        V previous = (V) place.leaf.slot(place.at);
+        place.leaf.replace(place.at, value);
         return previous;
     }
 

@@ -37,7 +37,7 @@ final class TreeNode {
 
     /** This node if it was created in this generation, and otherwise a copy that is. */
     TreeNode writableIn(long current) {
-        if (generation == current) {
+        if (isWritableIn(current)) {
             return this;
         }
         TreeNode copy = new TreeNode(current, leaf);
@@ -52,6 +52,10 @@ final class TreeNode {
             slots[at] = child(at).writableIn(generation);
         }
         return child(at);
+    }
+
+    boolean isWritableIn(long current) {
+        return generation == current;
     }
 
     boolean isLeaf() {

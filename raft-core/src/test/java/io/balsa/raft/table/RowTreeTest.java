@@ -107,6 +107,28 @@ class RowTreeTest {
     }
 
     @Test
+    void aPlaceWritesItsOwnRowWhateverHasHappenedSince() {
+        Random random = new Random(7);
+        Pair live = new Pair();
+        List<Pair> captures = new ArrayList<>();
+
+        for (int step = 0; step < 20_000; step++) {
+            int key = random.nextInt(300);
+            RowTree.Place<Integer> place = live.tree.placeOf(key);
+            switch (random.nextInt(40)) {
+                case 0 -> captures.add(live.capture());
+                case 1, 2, 3 -> live.remove(key);
+                case 4, 5, 6, 7, 8, 9 -> live.putOrRemove(key - 1, random);
+                default -> {}
+            }
+            assertEquals(live.model.put(key, step), live.tree.exchange(key, step, place));
+        }
+
+        live.assertSame();
+        captures.forEach(Pair::assertSame);
+    }
+
+    @Test
     void newestRowsCanBeRemovedAfterEverySplit() {
         RowTree<Integer, Integer> tree = new RowTree<>();
 
