@@ -12,7 +12,7 @@ import io.balsa.raft.level.LibraryFeature;
  */
 public record Levels(int library, int application) {
 
-    /** The highest library level that this release supports. */
+    /** The highest library level that this release supports. A new cluster starts at it, if all members support it. */
     public static final int LATEST_LIBRARY = LibraryFeature.LATEST_LEVEL;
 
     /** The levels of a cluster that has activated nothing. */
