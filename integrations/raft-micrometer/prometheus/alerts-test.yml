@@ -176,7 +176,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: ledger, instance: a, severity: critical}
             exp_annotations:
-              summary: Results differ from index 12345678 on, and no majority agrees; run balsa doctor.
+              summary: Replicas differ in their writes or results from index 12345678 on; run balsa doctor.
               runbook: docs/operating/application.md#replicas-differ
     promql_expr_test:
       - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[2h]))

@@ -70,7 +70,7 @@ groups:
         expr: raft_first_differing_index > 0 or raft_host_first_differing_index > 0
         labels: {severity: critical}
         annotations:
-          summary: 'Results differ from index {{ $value | printf "%.0f" }} on, and no majority agrees; run balsa doctor.'
+          summary: 'Replicas differ in their writes or results from index {{ $value | printf "%.0f" }} on; run balsa doctor.'
           runbook: docs/operating/application.md#replicas-differ
       - alert: RaftDiskFull
         expr: raft:problem{kind="disk_full"}

@@ -12,7 +12,7 @@ import java.util.Objects;
  * and <em>quarantined</em>: it still votes and replicates, but gives up leadership and fails requests to its state
  * machine with {@link StateDivergedException}. See {@link RaftNode#divergences}.
  *
- * <p>Only differences visible in results are detected. If no majority agrees, no server is quarantined, and health reports
+ * <p>If no majority agrees, or if only the writes to tables or RocksDB differ, no server is quarantined, and health reports
  * {@link RaftHealth.Kind#REPLICAS_DIFFER}.
  *
  * @param server the quarantined server

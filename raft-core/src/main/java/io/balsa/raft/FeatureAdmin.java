@@ -32,7 +32,7 @@ public interface FeatureAdmin {
     CompletableFuture<Levels> activate(Levels levels);
 
     /**
-     * Accepts the difference that health reports as {@link RaftHealth.Kind#REPLICAS_DIFFER}. The report ends on every node, and results
+     * Accepts the difference that health reports as {@link RaftHealth.Kind#REPLICAS_DIFFER}. The report ends on every node, and replicas
      * are compared afresh from here on. This repairs no state and ends no quarantine. Only the leader can accept, from library
      * level 5. The call changes nothing if no difference is reported, so it is safe to repeat.
      *

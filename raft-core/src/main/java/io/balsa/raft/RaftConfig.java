@@ -277,9 +277,10 @@ public final class RaftConfig {
 
     /**
      * The version of the results that this build's state machine returns. Give a build another number than the previous build if it
-     * returns different bytes for any command, including a command that is already in the log. Replicas of different versions are
-     * not compared, so a rolling deployment and its rollback cause no {@link Divergence}. From library level 5, comparison resumes
-     * once a majority runs one version. The builds must still make the same changes to the state. Default 0, at least 0.
+     * returns different bytes for any command, including a command that is already in the log, or if it writes equal values to a table or
+     * RocksDB as different bytes. Replicas of different versions are not compared, so a rolling deployment and its rollback cause no
+     * {@link Divergence}. From library level 5, comparison resumes once a majority runs one version. The builds must still make the same
+     * changes to the state. Default 0, at least 0.
      */
     public int resultsVersion() {
         return set.resultsVersion;

@@ -82,7 +82,10 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
          * An endpoint also reports this while it refuses watches because of a limit. The node stays ready.
          */
         OVERLOADED,
-        /** Replicas have returned different results, and no majority agrees. The nodes stay ready. */
+        /**
+         * Replicas have returned different results, and no majority agrees. Or, from library level 7, they have written different data to
+         * tables or RocksDB. The nodes stay ready.
+         */
         REPLICAS_DIFFER,
         /** Members differ in their {@link DurableStateMachine#engineVersion} or in the declared version of their results. They stay ready. */
         VERSIONS_DIFFER,

@@ -45,7 +45,9 @@ public enum LibraryFeature {
     /** A command cannot add a table's key that is not comparable, and snapshots hold UTF-8 keys with unpaired surrogates (ADR 178). */
     TABLE_KEYS(6),
     /** The JSON codec reads an absent {@code Optional} of a tree, or of another {@code Optional}, as empty (ADR 198). */
-    EMPTY_REFERENCES(6);
+    EMPTY_REFERENCES(6),
+    /** Replicas compare what their changes write to tables and RocksDB (ADR 230). */
+    COMPARED_WRITES(7);
 
     /** The highest library level that this release supports. */
     public static final int LATEST_LEVEL = 7;

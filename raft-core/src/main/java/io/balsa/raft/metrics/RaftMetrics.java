@@ -21,8 +21,8 @@ import java.util.TreeMap;
  * @param messages protocol message counts
  * @param queues current queue depths
  * @param peers per-peer metrics; only a leader knows lag and round-trip time
- * @param firstDifferingIndex the first index at which replicas may have returned different results with no majority agreeing; 0 if no
- *     such difference is reported
+ * @param firstDifferingIndex the first index at which replicas may have written different data, or returned different results with no
+ *     majority agreeing; 0 if no such difference is reported
  */
 public record RaftMetrics(
         Duration uptime,

@@ -63,6 +63,7 @@ final class LevelTableTest {
             case UNDONE_COMMANDS -> "changes no row";
             case TABLE_KEYS -> "unpaired surrogate";
             case EMPTY_REFERENCES -> "Optional<JsonNode>";
+            case COMPARED_WRITES -> "compare what they write";
         };
     }
 }

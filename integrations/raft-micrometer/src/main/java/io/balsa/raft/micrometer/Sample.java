@@ -95,7 +95,7 @@ final class Sample implements MetricVisitor {
         }
         state(
                 "raft_host_first_differing_index",
-                "Where results first differed in the lowest such group, or 0",
+                "Where replicas first differed in the lowest such group, or 0",
                 differingIndex);
         state("raft_host_joining_groups", "Leaderless replicas that wait to be added or bootstrapped", joining);
         state("raft_host_quarantined_groups", "Replicas whose state machine has diverged", quarantined);

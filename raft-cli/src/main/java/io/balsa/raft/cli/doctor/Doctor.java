@@ -63,7 +63,7 @@ public final class Doctor {
         OVERLOADED(30),
         /** Servers are down because their state machines threw. */
         APPLY_FAILED(19),
-        /** Every server works, but their results have differed, and no majority agrees. */
+        /** Every server works, but their writes have differed, or their results with no majority. */
         REPLICAS_DIFFER(31),
         /** Every server works, but they differ in their database engines or in the declared versions of their results. */
         VERSIONS_DIFFER(32),
@@ -402,7 +402,7 @@ public final class Doctor {
         return ownProblem(
                         "REPLICAS_DIFFER",
                         Finding.REPLICAS_DIFFER,
-                        "look for a nondeterministic command or an undeclared change of results, compare the replicas with"
+                        "look for a nondeterministic command or an undeclared change of results or rows, compare the replicas with"
                                 + " 'verify', restore the cluster from one if they differ, or else run"
                                 + " 'accept-divergence'"
                                 + (hosts.isEmpty() ? "" : " with --group"))

@@ -59,7 +59,7 @@ import tools.jackson.databind.JsonNode;
             "28:two processes use one node id",
             "29:empty servers wait for an explicit bootstrap",
             "30:every server works, but commands wait long, or commands or watches are refused; 0 with --wait",
-            "31:the replicas' results have differed, and no majority agrees",
+            "31:the replicas' writes have differed, or their results with no majority",
             "32:the servers differ in their SQLite or results versions; 0 with --wait",
             "33:servers run with the setting that skips a command; 0 with --wait",
             "34:a leader has contradicted a server's committed entries",

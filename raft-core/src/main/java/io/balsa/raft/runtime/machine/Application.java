@@ -430,6 +430,7 @@ public final class Application {
             throws IOException {
         Call outer = beginChange(Call.of(Kind.RESTORE, format, applicationLevel).reportingTo(onProgress));
         try {
+            changes.beginRestore();
             if (files != null) {
                 restoreFiles(files, content, source);
             } else if (content.files().isPresent()) {

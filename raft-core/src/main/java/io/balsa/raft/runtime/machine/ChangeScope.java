@@ -25,6 +25,8 @@ public final class ChangeScope {
         KEPT,
         /** They are undone if the command fails, provided that the library level allows it. */
         OF_COMMAND,
+        /** They are kept, but belong to no entry. */
+        OF_RESTORE,
         DISCARDED
     }
 
@@ -44,6 +46,8 @@ public final class ChangeScope {
     private boolean hasWritten;
     private @Nullable Object outer;
     private @Nullable List<Runnable> undoSteps;
+    private @Nullable WriteSet written; // of the running command or change; null while writes are not compared
+    private long keptWrites; // the hashes of the ended ones, until they are taken
 
     private volatile List<TypedState> tried = List.of();
 
@@ -132,10 +136,15 @@ public final class ChangeScope {
         threads.next();
     }
 
+    void beginRestore() {
+        writes = Writes.OF_RESTORE;
+    }
+
     /** Ends the running command, if any. */
     public void keepWrites() {
         writes = Writes.KEPT;
         hasWritten = false;
+        keptWrites += takeWritten();
         List<Runnable> steps = undoSteps;
         if (steps != null && steps.size() <= MAX_REUSED_STEPS) {
             steps.clear();
@@ -149,11 +158,28 @@ public final class ChangeScope {
         boolean isUndone = undoesWrites() || !hasWritten;
         List<Runnable> steps = Objects.requireNonNullElse(undoSteps, List.of());
         undoSteps = null;
+        var unused = takeWritten();
         keepWrites();
         while (!steps.isEmpty()) {
             steps.remove(steps.size() - 1).run();
         }
         return isUndone;
+    }
+
+    /** Says whether the next entries' writes are hashed. */
+    public void setWritesCompared(boolean areCompared) {
+        written = areCompared ? new WriteSet() : null;
+    }
+
+    /** The hash of the writes since the last call, without the undone ones; 0 if there are none. Not called inside a command. */
+    public long takeWrites() {
+        long taken = keptWrites + takeWritten();
+        keptWrites = 0;
+        return taken;
+    }
+
+    private long takeWritten() {
+        return written == null ? 0 : written.take();
     }
 
     /** Begins a change that {@link #closeDiscarded} undoes, at any library level. */
@@ -272,6 +298,11 @@ public final class ChangeScope {
     public boolean needsUndoStep() {
         hasWritten = true;
         return undoesWrites();
+    }
+
+    /** Where a writer must note each write that has succeeded; null if replicas do not compare the open change. */
+    public @Nullable WriteSet comparedWrites() {
+        return discardsWrites() || writes == Writes.OF_RESTORE ? null : written;
     }
 
     /** Adds a step. Steps run in reverse order, on the runner. */

@@ -7,6 +7,7 @@ import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.identity.History;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -28,6 +29,7 @@ final class GroupStateCodec {
     private static final byte PAUSED = 4;
     private static final byte PINNED = 8;
     private static final byte RESTARTED = 16;
+    private static final byte WRITES_DIFFER = 32;
 
     /**
      * The first byte of the encoding. A release without feature levels stops when it meets a session entry with this
@@ -52,7 +54,9 @@ final class GroupStateCodec {
             flags |= PINNED;
         }
         flags |= hashEpoch.isRestarted() ? RESTARTED : 0;
-        int epochBytes = hashEpoch.isRestarted() ? HashEpoch.BYTES : 0;
+        flags |= hashEpoch.writeDifference().isPresent() ? WRITES_DIFFER : 0;
+        int epochBytes = (hashEpoch.isRestarted() ? HashEpoch.BYTES : 0)
+                + (hashEpoch.writeDifference().isPresent() ? 2 * Long.BYTES : 0);
         ByteBuffer out = ByteBuffer.allocate(2
                 + 3 * Integer.BYTES
                 + HistoryCodec.sizeBytes(state.history())
@@ -65,6 +69,7 @@ final class GroupStateCodec {
         if (hashEpoch.isRestarted()) {
             hashEpoch.writeTo(out);
         }
+        hashEpoch.writeDifference().ifPresent(range -> out.putLong(range.from()).putLong(range.to()));
         return out.array();
     }
 
@@ -73,7 +78,7 @@ final class GroupStateCodec {
         try {
             byte version = in.get();
             byte flags = in.get();
-            int stage = flags & ~(PAUSED | PINNED | RESTARTED);
+            int stage = flags & ~(PAUSED | PINNED | RESTARTED | WRITES_DIFFER);
             Levels levels = new Levels(in.getInt(), in.getInt());
             History history = HistoryCodec.read(in);
             SortedMap<NodeId, Long> enrolled = new TreeMap<>();
@@ -83,6 +88,10 @@ final class GroupStateCodec {
             // A leader of an earlier release may carry PINNED_MARK over to level 3, where the mark means nothing.
             boolean marked = !ValueFormat.at(levels.library()).isStable() && enrolled.remove(PINNED_MARK) != null;
             boolean windowRecorded = enrolled.remove(WINDOW_MARK, 0L);
+            HashEpoch hashEpoch = (flags & RESTARTED) == 0 ? HashEpoch.FIRST : HashEpoch.readFrom(in);
+            if ((flags & WRITES_DIFFER) != 0) {
+                hashEpoch = hashEpoch.withWriteDifference(Optional.of(new IndexRange(in.getLong(), in.getLong())));
+            }
             GroupState state = new GroupState(
                     levels,
                     history,
@@ -91,7 +100,7 @@ final class GroupStateCodec {
                     stage == INITIAL,
                     (flags & PAUSED) != 0,
                     marked || (flags & PINNED) != 0,
-                    (flags & RESTARTED) == 0 ? HashEpoch.FIRST : HashEpoch.readFrom(in));
+                    hashEpoch);
             if (!ByteBuffer.wrap(encode(state)).equals(bytes)) {
                 throw new IllegalArgumentException("unknown encoding of feature levels, version " + version);
             }

@@ -14,12 +14,23 @@ import java.util.Optional;
  * @param startIndex the entry at which the hashes last restarted; 0 if they never have
  * @param sealIndex the index of the seals; 0 if there are none
  * @param difference where replicas first differed with no majority agreeing, until the seals are equal or an operator accepts it
+ * @param writeDifference where replicas with equal results first wrote different data, until their hashes are equal or an operator
+ *     accepts it (ADR 230)
  */
-public record HashEpoch(int resultsVersion, long startIndex, long sealIndex, Optional<IndexRange> difference) {
+public record HashEpoch(
+        int resultsVersion,
+        long startIndex,
+        long sealIndex,
+        Optional<IndexRange> difference,
+        Optional<IndexRange> writeDifference) {
 
     public static final HashEpoch FIRST = new HashEpoch(0, 0, 0, Optional.empty());
 
     static final int BYTES = Integer.BYTES + 4 * Long.BYTES;
+
+    public HashEpoch(int resultsVersion, long startIndex, long sealIndex, Optional<IndexRange> difference) {
+        this(resultsVersion, startIndex, sealIndex, difference, Optional.empty());
+    }
 
     public boolean isRestarted() {
         return startIndex > 0;
@@ -27,16 +38,22 @@ public record HashEpoch(int resultsVersion, long startIndex, long sealIndex, Opt
 
     /** The epoch that the entry at {@code index} starts. The seals that show a recorded difference are kept. */
     public HashEpoch restartedAt(long index, int version) {
-        return new HashEpoch(version, index, difference.isPresent() ? sealIndex : index - 1, difference);
+        return new HashEpoch(version, index, difference.isPresent() ? sealIndex : index - 1, difference, writeDifference);
     }
 
     public HashEpoch withDifference(Optional<IndexRange> indexes) {
-        return new HashEpoch(resultsVersion, startIndex, sealIndex, indexes);
+        return new HashEpoch(resultsVersion, startIndex, sealIndex, indexes, writeDifference);
+    }
+
+    public HashEpoch withWriteDifference(Optional<IndexRange> indexes) {
+        return new HashEpoch(resultsVersion, startIndex, sealIndex, difference, indexes);
     }
 
     /** The epoch after an operator's acceptance in the entry at {@code index}. */
     public HashEpoch acceptedAt(long index) {
-        return difference.isEmpty() ? this : new HashEpoch(resultsVersion, index, 0, Optional.empty());
+        return difference.isEmpty() && writeDifference.isEmpty()
+                ? this
+                : new HashEpoch(resultsVersion, index, 0, Optional.empty());
     }
 
     void writeTo(ByteBuffer out) {

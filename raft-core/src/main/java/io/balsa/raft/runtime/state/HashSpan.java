@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.state;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The rolling hashes of consecutive entries, taken from a {@link HashWindow}. Immutable.
@@ -82,6 +83,13 @@ public final class HashSpan {
             at -= blocks[block++].length;
         }
         return blocks[block][at];
+    }
+
+    /** A span with this function of each hash. */
+    public HashSpan map(LongUnaryOperator function) {
+        long[] mapped = new long[count];
+        Arrays.setAll(mapped, i -> function.applyAsLong(hashAt(firstIndex + i)));
+        return new HashSpan(firstIndex, count, 0, mapped);
     }
 
     /**

@@ -90,11 +90,26 @@ public final class HashWindow {
 
     /** Adds the hash of the next entry: see {@link RollingHash#next}. */
     public void add(long index, int kind, ByteBuffer payload, byte[] result) {
+        add(index, RollingHash.next(lastHash, index, kind, payload, result));
+    }
+
+    /** Adds the hash of the next entry and its writes: see {@link SplitHash#next}. */
+    void add(long index, int kind, ByteBuffer payload, byte[] result, long written) {
+        long entry = RollingHash.next(RollingHash.START, index, kind, payload, result);
+        add(index, SplitHash.next(lastHash, index, entry, written));
+    }
+
+    /** Makes the writes unknown from the next entry on, which must follow at once. */
+    void forgetWrites() {
+        lastHash = SplitHash.withUnknownWrites(lastHash);
+    }
+
+    private void add(long index, long hash) {
         if (index != lastIndex + 1) {
             throw new IllegalArgumentException("entry " + index + " does not follow entry " + lastIndex);
         }
         if (isKnown) {
-            append(RollingHash.next(lastHash, index, kind, payload, result));
+            append(hash);
         } else {
             advance();
         }

@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.state;
 
 import io.balsa.raft.Divergence;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.storage.EntryRun;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -14,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rolling hash of applied entries and their results. It is reported at each checkpoint, at a restart of the hashes, and on request.
- * Apply thread only, unless a method says otherwise.
+ * The rolling hash of applied entries, their results and their writes. It is reported at each checkpoint, at a restart of the hashes, and on
+ * request. Apply thread only, unless a method says otherwise.
  */
 public final class ResultHashes {
 
@@ -29,6 +30,7 @@ public final class ResultHashes {
     private final Consumer<Checkpoint> checkpoints;
     private final PayloadView payloads = new PayloadView(RollingHash.ORDER);
     private @Nullable HashWindow window; // null if hashing is switched off
+    private boolean coversWrites;
     private long lastCheckpoint;
     private long lastCheckpointHash;
     private HashEpoch epoch = HashEpoch.FIRST;
@@ -64,12 +66,29 @@ public final class ResultHashes {
         this.window = interval == 0 ? null : HashWindow.atStart(interval);
     }
 
+    /** Sets the library level of the next entries. */
+    void setLibraryLevel(int level) {
+        coversWrites = interval != 0 && LibraryFeature.COMPARED_WRITES.isActiveAt(level);
+    }
+
+    boolean coversWrites() {
+        return coversWrites;
+    }
+
+    /** Leaves this replica's writes out of the comparison, until the hashes restart. */
+    void forgetWrites() {
+        if (window != null) {
+            window.forgetWrites();
+        }
+    }
+
     /**
      * An entry was applied.
      *
      * @param result empty if entries of this kind have none
+     * @param written the hash of its writes; 0 if it has none
      */
-    public void add(EntryRun run, long index, byte[] result) {
+    public void add(EntryRun run, long index, byte[] result, long written) {
         HashWindow hashes = window;
         if (hashes == null) {
             return;
@@ -79,7 +98,11 @@ public final class ResultHashes {
             window = hashes;
             enter(epoch);
         }
-        hashes.add(index, run.kind().code(), payloads.at(run, index), result);
+        if (coversWrites) {
+            hashes.add(index, run.kind().code(), payloads.at(run, index), result, written);
+        } else {
+            hashes.add(index, run.kind().code(), payloads.at(run, index), result);
+        }
         if (hashes.isAtCheckpoint()) {
             report(hashes, index);
         }

@@ -50,6 +50,17 @@ final class HashEpochFormatTest {
     }
 
     @Test
+    void aDifferenceOfWritesNeedsNoRestart() {
+        GroupState state = new GroupState(new Levels(7, 1), History.of(5), true, new TreeMap<>())
+                .withHashEpoch(HashEpoch.FIRST.withWriteDifference(Optional.of(new IndexRange(3, 4))));
+        String hex = "0221" + "0000000700000001" + "00000000000000050000" + "00000000" + "0000000000000003"
+                + "0000000000000004";
+
+        assertThat(HEX.formatHex(state.encode())).isEqualTo(hex);
+        assertThat(GroupState.decode(ByteBuffer.wrap(HEX.parseHex(hex)))).isEqualTo(state);
+    }
+
+    @Test
     void aDatabaseHoldsTheSealAfterTheQuarantine() throws IOException {
         Map<Long, byte[]> records = new RecordJournal().replace(SAVED).puts();
 

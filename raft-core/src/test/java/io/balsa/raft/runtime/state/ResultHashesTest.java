@@ -30,7 +30,7 @@ class ResultHashesTest {
             List<byte[]> some = PAYLOADS.subList(from, Math.min(from + runLength, PAYLOADS.size()));
             EntryRun run = EntryRun.of(from + 1, 7, EntryKind.COMMAND, some);
             for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
-                hashes.add(run, index, resultOf(index));
+                hashes.add(run, index, resultOf(index), 0);
             }
         }
 
@@ -44,7 +44,7 @@ class ResultHashesTest {
     @DisplayName("produce no checkpoints if the check is disabled")
     void areSwitchedOff() {
         ResultHashes none = new ResultHashes(0, new Quarantine(1), checkpoints::add);
-        none.add(EntryRun.of(1, 7, EntryKind.COMMAND, PAYLOADS), 1, resultOf(1));
+        none.add(EntryRun.of(1, 7, EntryKind.COMMAND, PAYLOADS), 1, resultOf(1), 0);
 
         assertThat(checkpoints).isEmpty();
         assertThat(none.capture()).isEmpty();

@@ -202,7 +202,7 @@ public final class AdminClient {
     }
 
     /**
-     * Ends the report of a difference without a majority; see {@link io.balsa.raft.FeatureAdmin#acceptDivergence}. It can be
+     * Ends the report of a difference between replicas; see {@link io.balsa.raft.FeatureAdmin#acceptDivergence}. It can be
      * repeated. Fails with status 409 below library level 5.
      */
     public JsonNode acceptDivergence() {

@@ -2,9 +2,11 @@ package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.runtime.state.RollingHash;
+import io.balsa.raft.runtime.state.SplitHash;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionScope;
@@ -92,8 +94,12 @@ public final class FullReplay {
         } else if (run.kind() == EntryKind.MEMBERSHIP) {
             membershipIndex = index;
         }
-        hash = RollingHash.next(
-                hash, index, run.kind().code(), run.payload(index).order(RollingHash.ORDER), result);
+        int kind = run.kind().code();
+        ByteBuffer payload = run.payload(index).order(RollingHash.ORDER);
+        // A simulated database has no writes that replicas compare.
+        hash = LibraryFeature.COMPARED_WRITES.isActiveAt(GroupStates.libraryLevel(groupState))
+                ? SplitHash.next(hash, index, RollingHash.next(RollingHash.START, index, kind, payload, result), 0)
+                : RollingHash.next(hash, index, kind, payload, result);
         states.add(
                 new State(run.term(), isHashed ? hash : 0, membershipIndex, groupState, sessions, lastCommand, time));
     }

@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.runtime.state.HashSpan;
+import io.balsa.raft.runtime.state.SplitHash;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * up. That misses nothing, because a difference persists in all later hashes. A quiet group also reports at its last index,
  * and only the newest such checkpoint is kept.
  *
- * <p>Not thread-safe.
+ * <p>Verdicts rest only on the half of each hash that covers results. A {@link WriteCheck} reads the other half. Not thread-safe.
  */
 public final class DivergenceCheck {
 
@@ -123,10 +124,11 @@ public final class DivergenceCheck {
         if (reports.hashes.size() <= membership.voters().size() / 2) {
             return Optional.empty();
         }
-        Long quorumHash = hashOfQuorum(reports.hashes);
+        Map<NodeId, Long> results = resultsOf(reports.hashes);
+        Long quorumHash = hashOfQuorum(results);
         if (quorumHash == null) {
             reports.isDecided = false;
-            NavigableMap<NodeId, Long> trusted = new TreeMap<>(reports.hashes);
+            NavigableMap<NodeId, Long> trusted = new TreeMap<>(results);
             trusted.keySet().removeAll(divergedServers.keySet());
             return isQuorum(trusted.keySet())
                     ? Optional.of(new Verdict.Undecidable(checkpoint, trusted))
@@ -134,7 +136,7 @@ public final class DivergenceCheck {
         }
         SortedSet<NodeId> majority = new TreeSet<>();
         SortedSet<NodeId> newlyDiverged = new TreeSet<>();
-        reports.hashes.forEach((server, hash) -> {
+        results.forEach((server, hash) -> {
             if (hash.equals(quorumHash)) {
                 majority.add(server);
                 recordMatch(server, checkpoint);
@@ -148,6 +150,12 @@ public final class DivergenceCheck {
             return Optional.of(new Verdict.Diverged(checkpoint, newlyDiverged, majority));
         }
         return newlyDecided ? Optional.of(new Verdict.Agreed(checkpoint)) : Optional.empty();
+    }
+
+    private static Map<NodeId, Long> resultsOf(Map<NodeId, Long> hashes) {
+        Map<NodeId, Long> results = new TreeMap<>(hashes);
+        results.replaceAll((server, hash) -> SplitHash.results(hash));
+        return results;
     }
 
     private void recordMatch(NodeId server, long checkpoint) {
@@ -187,16 +195,39 @@ public final class DivergenceCheck {
         return null;
     }
 
-    /** Whether every member except a witness has reported the same hash at the newest checkpoint, and that is at least this index. */
+    /** Whether every member except a witness has reported the same results at the newest checkpoint, and that is at least this index. */
     boolean isUnanimousFrom(long index) {
+        return Set.copyOf(resultsOf(ofAllReplicasFrom(index)).values()).size() == 1;
+    }
+
+    /** The whole hashes at the newest checkpoint; none if it is before this index, or lacks a member other than a witness. */
+    Map<NodeId, Long> ofAllReplicasFrom(long index) {
         if (recentReports.isEmpty() || recentReports.lastKey() < index) {
-            return false;
+            return Map.of();
         }
         Map<NodeId, Long> hashes = recentReports.lastEntry().getValue().hashes;
         long replicas = membership.members().values().stream()
                 .filter(member -> !member.witness())
                 .count();
-        return hashes.size() == replicas && new TreeSet<>(hashes.values()).size() == 1;
+        return hashes.size() == replicas ? hashes : Map.of();
+    }
+
+    /** The whole hashes that are kept for this checkpoint. */
+    Map<NodeId, Long> hashesAt(long checkpoint) {
+        Reports reports = recentReports.get(checkpoint);
+        return reports == null ? Map.of() : reports.hashes;
+    }
+
+    /** The last kept checkpoint at which all these servers have the same whole hash; 0 if there is none. */
+    long lastEqual(Set<NodeId> servers) {
+        for (long checkpoint : recentReports.descendingKeySet()) {
+            Map<NodeId, Long> hashes = hashesAt(checkpoint);
+            if (hashes.keySet().containsAll(servers)
+                    && servers.stream().map(hashes::get).distinct().count() == 1) {
+                return checkpoint;
+            }
+        }
+        return 0;
     }
 
     boolean isQuorum(Set<NodeId> servers) {

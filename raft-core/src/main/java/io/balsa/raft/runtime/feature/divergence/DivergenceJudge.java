@@ -8,6 +8,7 @@ import io.balsa.raft.message.VersionReport;
 import io.balsa.raft.runtime.state.HashEpoch;
 import io.balsa.raft.runtime.state.HashSpan;
 import io.balsa.raft.runtime.state.IndexRange;
+import io.balsa.raft.runtime.state.SplitHash;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +42,9 @@ final class DivergenceJudge {
 
         /** Reports that no majority agrees on a hash. Not called again until a majority has agreed in between. */
         void undecidable(Verdict.Undecidable verdict, IndexRange difference);
+
+        /** Reports that servers with equal results have written different data, unless the log already says so. */
+        void writesDiffer(Verdict.Undecidable verdict, IndexRange difference);
     }
 
     /** A diverged server whose first differing entry is not known yet. */
@@ -52,11 +56,13 @@ final class DivergenceJudge {
     /** The comparison of the hashes that have one start. */
     private static final class Comparison {
         private final DivergenceCheck check;
+        private final WriteCheck writes;
         private final long startIndex;
         private @Nullable Dispute dispute;
 
         Comparison(DivergenceCheck check, long startIndex) {
             this.check = check;
+            this.writes = new WriteCheck(check, startIndex);
             this.startIndex = startIndex;
         }
 
@@ -65,7 +71,7 @@ final class DivergenceJudge {
         }
 
         boolean isSettled() {
-            return dispute == null || dispute.difference().isPresent();
+            return (dispute == null || dispute.difference().isPresent()) && writes.isSettled();
         }
     }
 
@@ -106,6 +112,13 @@ final class DivergenceJudge {
         return sealed != null && sealed.difference().isPresent() ? sealed.difference() : current.difference();
     }
 
+    /** Where servers with equal results first wrote different data. */
+    Optional<IndexRange> writeDifference() {
+        return sealed != null && sealed.writes.difference().isPresent()
+                ? sealed.writes.difference()
+                : current.writes.difference();
+    }
+
     /** Follows the epoch at the end of the leader's log. */
     void epoch(HashEpoch next, long nowNanos) {
         if (next.startIndex() != epoch.startIndex()) {
@@ -133,6 +146,21 @@ final class DivergenceJudge {
         }
         OptionalInt version = versions.awaitingRestart(epoch, current.check);
         return version.isEmpty() ? Optional.empty() : Optional.of(epoch.restartedAt(index, version.getAsInt()));
+    }
+
+    /**
+     * The epoch that records a difference of writes, or ends that record. It restarts no hashes, so the comparison of results goes on
+     * unchanged. Hashes that have restarted since the difference say nothing about it.
+     */
+    Optional<HashEpoch> nextEpochForWrites() {
+        Optional<IndexRange> recorded = epoch.writeDifference();
+        if (recorded.isEmpty()) {
+            return writeDifference().map(found -> epoch.withWriteDifference(Optional.of(found)));
+        }
+        return recorded.get().from() > epoch.startIndex()
+                        && current.writes.isUnanimousFrom(recorded.get().to())
+                ? Optional.of(epoch.withWriteDifference(Optional.empty()))
+                : Optional.empty();
     }
 
     /** A new epoch replaces the seals, so it waits until the members have had time to report them, and for the verdict. */
@@ -195,6 +223,10 @@ final class DivergenceJudge {
                     .check
                     .onReport(server, checkpoint, OptionalLong.of(hash))
                     .ifPresent(verdict -> judge(comparison, verdict, nowNanos));
+            comparison
+                    .writes
+                    .onReport(checkpoint, hash, nowNanos)
+                    .forEach(differing -> actions.requestHashes(differing, checkpoint));
         }
     }
 
@@ -252,10 +284,12 @@ final class DivergenceJudge {
         Long known = incarnations.get(server);
         Comparison comparison = comparisonAt(span.lastIndex());
         if (known != null && known == incarnation && comparison != null) {
+            comparison.writes.onSpan(server, span);
+            HashSpan results = span.map(SplitHash::results);
             if (comparison.dispute != null) {
-                comparison.dispute.onSpan(server, span);
+                comparison.dispute.onSpan(server, results);
             }
-            comparison.check.onSpan(server, span).forEach(this::establish);
+            comparison.check.onSpan(server, results).forEach(this::establish);
         }
     }
 
@@ -298,8 +332,10 @@ final class DivergenceJudge {
         }
         if (sealed != null) {
             pollDispute(sealed, nowNanos);
+            pollWrites(sealed.writes, nowNanos);
         }
         pollDispute(current, nowNanos);
+        pollWrites(current.writes, nowNanos);
         if (nowNanos - repeatAtNanos >= 0) {
             repeatAtNanos = nowNanos + timeoutNanos;
             findings.values().stream()
@@ -318,6 +354,13 @@ final class DivergenceJudge {
         } else if (dispute.establishIfDue(nowNanos, timeoutNanos)
                 && epoch.difference().isEmpty()) {
             actions.undecidable(dispute.verdict(), dispute.difference().orElseThrow());
+        }
+    }
+
+    private void pollWrites(WriteCheck writes, long nowNanos) {
+        Optional<Verdict.Undecidable> located = writes.poll(nowNanos, timeoutNanos);
+        if (located.isPresent() && epoch.writeDifference().isEmpty()) {
+            actions.writesDiffer(located.get(), writes.difference().orElseThrow());
         }
     }
 

@@ -67,9 +67,24 @@ public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, 
                 identity.cluster(),
                 verdict.checkpoint(),
                 from(difference),
-                verdict.hashes().entrySet().stream()
-                        .map(entry -> entry.getKey().value() + "=" + Long.toHexString(entry.getValue()))
-                        .collect(Collectors.joining(" ")));
+                hashesOf(verdict));
+    }
+
+    /** Logs, on the leader, that servers with equal results have written different data. */
+    void writesDiffer(Verdict.Undecidable verdict, IndexRange difference) {
+        LOG.error(
+                "node={} cluster={} checkpoint={} hashes of writes: {}; {}",
+                identity.node().value(),
+                identity.cluster(),
+                verdict.checkpoint(),
+                hashesOf(verdict),
+                problemOfWrites(difference).sentence());
+    }
+
+    private static String hashesOf(Verdict.Undecidable verdict) {
+        return verdict.hashes().entrySet().stream()
+                .map(entry -> entry.getKey().value() + "=" + Long.toHexString(entry.getValue()))
+                .collect(Collectors.joining(" "));
     }
 
     static RaftHealth.Problem problemOf(Divergence divergence) {
@@ -88,6 +103,17 @@ public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, 
                         + " Copy the directories first. Compare the states with 'balsa verify',"
                         + " then restore the cluster from the right replica, or accept the difference ('balsa accept-divergence', from library level "
                         + LibraryFeature.HASH_RESTARTS.level() + ")");
+    }
+
+    static RaftHealth.Problem problemOfWrites(IndexRange difference) {
+        return new RaftHealth.Problem(
+                RaftHealth.Kind.REPLICAS_DIFFER,
+                "replicas wrote different data " + from(difference)
+                        + ", although their results were equal. Either the state machine stores a value that is not"
+                        + " deterministic, such as a random id or the time, or a build changed what it writes without a new"
+                        + " application level or resultsVersion. Copy the directories first. Compare the states with"
+                        + " 'balsa verify', then replace the wrong replicas, or accept the difference"
+                        + " ('balsa accept-divergence')");
     }
 
     private static String from(IndexRange range) {

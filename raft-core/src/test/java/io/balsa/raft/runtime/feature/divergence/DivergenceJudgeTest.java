@@ -46,6 +46,11 @@ class DivergenceJudgeTest implements DivergenceJudge.Actions {
         done.add("undecidable at " + verdict.checkpoint());
     }
 
+    @Override
+    public void writesDiffer(Verdict.Undecidable verdict, IndexRange difference) {
+        done.add("writes differ at " + verdict.checkpoint());
+    }
+
     /** At checkpoint 4 the third differs, from the third entry on. */
     private void report() {
         judge.onReport(ONE, 1, 4, 44, nowNanos);

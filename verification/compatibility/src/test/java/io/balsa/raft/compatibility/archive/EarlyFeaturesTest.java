@@ -46,6 +46,7 @@ class EarlyFeaturesTest {
             case SQL_EXACT_GUARDS -> archive("6ade796d/sqlite-node");
             case UNDONE_COMMANDS, TABLE_KEYS -> archive("a9370fdb/failures");
             case EMPTY_REFERENCES -> archive("b1935d97/memory-node");
+            case COMPARED_WRITES -> Optional.empty(); // it changes only hashes, which WriteComparisonTest pins
             // These decide what a leader may append, what a frame must carry, or the form of a new snapshot.
             case HISTORY_IDS, FILE_SETS, POLICY_PAUSE, PINNED_VALUE_FORMAT, HASH_RESTARTS, TERM_STARTS ->
                 Optional.empty();

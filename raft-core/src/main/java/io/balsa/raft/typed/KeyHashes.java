@@ -1,0 +1,32 @@
+package io.balsa.raft.typed;
+
+import io.balsa.raft.runtime.machine.WriteHash;
+import java.util.UUID;
+
+/** Hashes the keys of one table for the comparison of writes. The usual types of key need no encoding. Thread-safe. */
+final class KeyHashes<K> {
+
+    private final long table; // by name, because a later build may declare more tables
+    private final Codec<K> keys;
+
+    KeyHashes(String table, Codec<K> keys) {
+        this.table = WriteHash.of(0, table);
+        this.keys = keys;
+    }
+
+    long of(K key) {
+        if (key instanceof String text) {
+            return WriteHash.of(table, text);
+        } else if (key instanceof Long || key instanceof Integer) {
+            return WriteHash.of(table, ((Number) key).longValue());
+        } else if (key instanceof UUID id) {
+            return WriteHash.of(WriteHash.of(table, id.getMostSignificantBits()), id.getLeastSignificantBits());
+        }
+        try {
+            byte[] encoded = keys.encode(key);
+            return WriteHash.of(table, encoded, encoded.length);
+        } catch (RuntimeException reportedBySnapshots) {
+            return table; // the comparison must not change a command's outcome
+        }
+    }
+}
