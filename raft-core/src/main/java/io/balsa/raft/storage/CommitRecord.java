@@ -4,7 +4,8 @@ package io.balsa.raft.storage;
  * What a server remembers about its committed entries. Raft does not need this record. It protects the last copy of those entries
  * after other servers' disks have returned to an earlier state. Immutable.
  *
- * @param committed a durable entry that is known to be committed. The server ignores a position that its log does not contain
+ * @param committed a durable entry that is known to be committed. A store whose log ends before it has lost synced data, and reports
+ *     that in {@link StoredState#promised} or refuses to open. The server ignores a position that its log does not contain
  * @param contradictedEnd the end of the log when a leader contradicted it; {@link LogPosition#ZERO} if no leader has
  */
 public record CommitRecord(LogPosition committed, LogPosition contradictedEnd) {

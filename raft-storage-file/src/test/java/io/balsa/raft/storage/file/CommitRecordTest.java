@@ -174,12 +174,12 @@ class CommitRecordTest {
     @ParameterizedTest
     @EnumSource
     void aRepairIsDurableNoLaterThanTheNextEntry(Kind kind) {
-        open(kind, disk);
+        openAsItIs(kind, disk);
 
         crashEverywhere(
                 disk,
                 running -> {
-                    Storage storage = open(kind, running).storage;
+                    Storage storage = openAsItIs(kind, running).storage;
                     storage.writeHardState(Samples.voted(2, 2));
                     storage.sync();
                     storage.beginRepair(PROMISED);
@@ -189,7 +189,7 @@ class CommitRecordTest {
                     storage.append(Samples.run(1, 2, "a"));
                     storage.sync();
                 },
-                crashed -> assertThat(open(kind, crashed).state.promised()).isIn(LogPosition.ZERO, PROMISED));
+                crashed -> assertThat(openAsItIs(kind, crashed).state.promised()).isIn(LogPosition.ZERO, PROMISED));
     }
 
     @Test
@@ -286,6 +286,21 @@ class CommitRecordTest {
     }
 
     private static Opened open(Kind kind, Disk disk) {
+        Opened store = openAsItIs(kind, disk);
+        fillIfEmpty(store.storage, store.state);
+        return store;
+    }
+
+    /** Appends the entries that the tests record as committed. A log without them would count as corrupt. */
+    private static void fillIfEmpty(Storage storage, StoredState state) {
+        if (state.last().index() == 0) {
+            storage.writeHardState(Samples.voted(4, 2));
+            storage.append(Samples.run(1, 4, "abcdefghij".split("", 10)));
+            storage.sync();
+        }
+    }
+
+    private static Opened openAsItIs(Kind kind, Disk disk) {
         if (kind == Kind.SINGLE) {
             Storage storage =
                     FileStorage.builder(disk).segmentBytes(BLOCK_BYTES).build();
@@ -305,7 +320,7 @@ class CommitRecordTest {
 
     private static Storage group(SharedFileStorage host, int id) {
         Storage group = host.group(id);
-        Samples.open(group);
+        fillIfEmpty(group, Samples.open(group));
         return group;
     }
 

@@ -216,8 +216,8 @@ final class ServerSupervisor {
     // --- corruption ---
 
     /**
-     * Flips a bit on the disk. The store must be closed cleanly first: otherwise a corrupt last batch looks like a torn
-     * write, and discarding it could lose committed entries.
+     * Flips a bit on the disk. The store must be closed cleanly first: otherwise a corrupt vote, or a corrupt last batch that
+     * the commit record does not cover yet, looks like a torn write, and discarding it could lose committed entries.
      */
     void flipBit(SimulatedServer victim, Draws faultDraws) {
         victim.diskFaults().endFaults();

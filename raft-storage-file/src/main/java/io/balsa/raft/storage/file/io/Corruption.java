@@ -1,5 +1,6 @@
 package io.balsa.raft.storage.file.io;
 
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.Disk;
 import java.lang.invoke.MethodHandles;
@@ -16,6 +17,11 @@ public record Corruption(Disk disk, String file, long offset, long index, String
     private static final String REMEDY =
             "; do not run the node on this directory: it may have lost votes or acknowledged entries. Remove it from the cluster and add it again under a new id with an empty directory";
 
+    private static final String LOST_COMMIT_REMEDY =
+            "; if the group has other voters, let them repair this node, or add it again with an empty directory. A sole voter needs"
+                    + " a backup ('balsa restore'). To accept the loss of those entries instead, copy the directory, delete the file"
+                    + " 'commits' in it, and run 'balsa force-membership' before you start the node";
+
     private static final String SNAPSHOT_REMEDY =
             "; the corrupt data was not used; the next snapshot taken or received replaces it";
 
@@ -31,6 +37,20 @@ public record Corruption(Disk disk, String file, long offset, long index, String
      */
     public static CorruptionException of(Disk disk, String file, long offset, long index, String problem) {
         return new Corruption(disk, file, offset, index, problem, REMEDY).toException();
+    }
+
+    /**
+     * The end of a log that lacks an entry of its commit record.
+     *
+     * @param log names the log
+     * @param last the last entry that the log still has
+     */
+    public static CorruptionException ofLostCommit(
+            Disk disk, String file, long offset, String log, LogPosition last, LogPosition committed) {
+        String problem = log + " ends with entry " + last + ", but entry " + committed + " was durable and committed";
+        return new Corruption(
+                        disk, file, offset, Math.min(last.index() + 1, committed.index()), problem, LOST_COMMIT_REMEDY)
+                .toException();
     }
 
     /** An essential record whose checksum is valid, but which no release writes. */

@@ -1,10 +1,12 @@
 package io.balsa.raft.storage.file.log;
 
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.StoreReport;
+import io.balsa.raft.storage.file.directory.CommitFile;
 import io.balsa.raft.storage.file.directory.FileNames;
 import io.balsa.raft.storage.file.directory.IdentityFile;
 import io.balsa.raft.storage.file.directory.InspectedDisk;
@@ -53,7 +55,7 @@ public final class Examination {
         Optional<RecoveredLog> log = replay(recovery, files);
         List<StoreReport.Snapshot> snapshotReports = snapshots.readSnapshots(files, verifySnapshots);
         if (log.isPresent()) {
-            requireCovered(log.get());
+            requireComplete(log.get());
         }
         int segments = (int) files.stream().filter(FileNames::isSegment).count();
         StoreReport report = new StoreReport(
@@ -108,9 +110,16 @@ public final class Examination {
         }
     }
 
-    private void requireCovered(RecoveredLog log) {
+    private void requireComplete(RecoveredLog log) throws IOException {
         try {
             log.requireCovered(disk, snapshots.newest(), snapshots.newerCorrupt());
+            if (hardState.isPresent() && !disk.isInUse()) { // a running node commits while its log is read
+                long storeId = identity().storeId();
+                CommitRecord record = new CommitFile(disk, storeId).get(CommitFile.ONLY_GROUP, storeId);
+                Optional<RepairMarker> marker = RepairMarker.read(
+                        disk, identity(), hardState.get().state.currentTerm());
+                log.requireCommitted(disk, record.committed(), snapshots.newest(), marker);
+            }
         } catch (CorruptionException e) {
             if (!disk.isInUse()) {
                 refusals.add(e);

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  *
  * <p>The log ends before the first invalid record. If the hard state or any intact record header, even a later one,
  * shows that a higher offset was durable, then synced data is lost and the log is corrupt. Otherwise the rest was being
- * written during a crash and was never acknowledged.
+ * written during a crash and was never acknowledged, unless {@link RecoveredLog#requireCommitted} finds that it was.
  *
  * <p>After corruption, {@link #remains} returns the part that is still usable.
  */
@@ -88,7 +88,7 @@ final class LogRecovery {
     }
 
     /**
-     * The log up to the corruption that {@link #recover} found, or all of it if only a snapshot is corrupt. Writes
+     * The log up to the corruption that {@link #recover} found, or all that it replayed if it found none. Writes
      * nothing.
      */
     LogRemains remains(List<String> files) throws IOException {

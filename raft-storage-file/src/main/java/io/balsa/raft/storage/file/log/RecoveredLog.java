@@ -67,4 +67,23 @@ record RecoveredLog(
         CorruptionException first = corruption.get(0);
         throw Corruption.of(disk, first.file(), first.offset(), base.index(), first.problem() + "; " + problem);
     }
+
+    /**
+     * Throws if the store has lost a committed entry, so that what looks like a torn tail is a corrupt last write (ADR 238).
+     *
+     * @param committed the position in the commit record, which was durable before it was recorded
+     * @param newest the newest intact snapshot
+     * @param marker the marker of a repair, which already accounts for the entries up to its position
+     */
+    void requireCommitted(
+            Disk disk, LogPosition committed, Optional<SnapshotInfo> newest, Optional<RepairMarker> marker) {
+        boolean accountedFor = summary.last().isAtLeastAsUpToDateAs(committed)
+                || newest.map(SnapshotInfo::last).orElse(LogPosition.ZERO).isAtLeastAsUpToDateAs(committed)
+                || marker.map(RepairMarker::promised).orElse(LogPosition.ZERO).isAtLeastAsUpToDateAs(committed);
+        if (!accountedFor) {
+            long base = active().base();
+            throw Corruption.ofLostCommit(
+                    disk, FileNames.segment(base), end - base, "the log", summary.last(), committed);
+        }
+    }
 }

@@ -111,7 +111,8 @@ public final class StoreOpening {
         if (files.contains(FileNames.REPAIR_MARKER)) {
             new StoreRepair(disk, found.identity(), hardState).resumeDiscard();
         }
-        Examined examined = discardIfRequested(found.identity(), hardState, examine(found.identity(), hardState));
+        Examined checked = examine(found.identity(), hardState, commits);
+        Examined examined = discardIfRequested(found.identity(), hardState, checked);
         RecoveredLog log = examined.log;
         SnapshotRecovery snapshots = examined.snapshots;
         // Verification ends here. So far, only a creation, repair or discard has written to the disk.
@@ -174,7 +175,9 @@ public final class StoreOpening {
     }
 
     /** Recovers the log and snapshots. If they are corrupt and the settings allow it, removes the corrupt data. */
-    private Examined examine(IdentityFile identity, HardStateFile hardState) throws IOException {
+    private Examined examine(IdentityFile identity, HardStateFile hardState, CommitFile commits) throws IOException {
+        LogPosition committed =
+                commits.get(CommitFile.ONLY_GROUP, identity.identity().storeId()).committed();
         List<String> files = disk.list();
         LogRecovery recovery = new LogRecovery(disk, identity.identity(), hardState.logSynced());
         SnapshotRecovery snapshots = findSnapshots(identity.identity(), files, request.resumeIndex());
@@ -185,6 +188,9 @@ public final class StoreOpening {
                 snapshots = findSnapshots(identity.identity(), files, VERIFY_FULLY);
             }
             log.requireCovered(disk, snapshots.newest(), snapshots.corruption());
+            Optional<RepairMarker> marker = RepairMarker.read(
+                    disk, identity.identity(), hardState.state().currentTerm());
+            log.requireCommitted(disk, committed, snapshots.newest(), marker);
             return new Examined(log, snapshots, Optional.empty(), List.of());
         } catch (CorruptionException corruption) {
             if (!settings.repairFromPeers()) {
@@ -194,7 +200,7 @@ public final class StoreOpening {
                 snapshots = findSnapshots(identity.identity(), files, VERIFY_FULLY);
             }
             StoreRepair repair = new StoreRepair(disk, identity, hardState);
-            List<String> setAside = repair.removeCorruption(corruption, recovery.remains(files), snapshots);
+            List<String> setAside = repair.removeCorruption(corruption, recovery.remains(files), snapshots, committed);
             return reexamine(identity.identity(), hardState, Optional.of(corruption), setAside);
         }
     }

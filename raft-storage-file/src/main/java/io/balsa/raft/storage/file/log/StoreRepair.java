@@ -65,18 +65,25 @@ final class StoreRepair {
      *
      * @param corruption the corruption that recovery found
      * @param remains the usable part of the log
+     * @param committed the position in the commit record
      * @return the files that were set aside
      * @throws CorruptionException {@code corruption} itself, if no other voter could supply the lost entries, or if the
      *     latest term and vote are lost too
      */
-    List<String> removeCorruption(CorruptionException corruption, LogRemains remains, SnapshotRecovery snapshots)
+    List<String> removeCorruption(
+            CorruptionException corruption, LogRemains remains, SnapshotRecovery snapshots, LogPosition committed)
             throws IOException {
         RecoveredLog log = remains.intact();
         boolean resumed = earlierMarker.filter(RepairMarker::isInProgress).isPresent();
-        if ((!resumed && isSoleVoter(log.summary(), snapshots)) || log.hardStateVersion() > hardState.version()) {
+        boolean isTermLost = log.hardStateVersion() > hardState.version() || committed.term() > currentTerm();
+        if ((!resumed && isSoleVoter(log.summary(), snapshots)) || isTermLost) {
             throw corruption;
         }
-        RepairMarker marker = new RepairMarker(positionToRecord(remains), RepairMarker.Phase.TRUNCATING);
+        LogPosition formerEnd = positionToRecord(remains);
+        if (!formerEnd.isAtLeastAsUpToDateAs(committed)) {
+            formerEnd = RepairMarker.unknownEndIn(currentTerm()); // the lost write may have gone beyond the commit
+        }
+        RepairMarker marker = new RepairMarker(formerEnd, RepairMarker.Phase.TRUNCATING);
         marker.write(disk, identity());
         LogPosition covered = snapshots.newest().map(SnapshotInfo::last).orElse(LogPosition.ZERO);
         if (remains.isEmpty() || log.summary().base().index() > covered.index()) {

@@ -89,6 +89,10 @@ public final class GroupExamination {
         }
         replay.unattributedCorruption().ifPresent(refusals::add);
         replayed.firstCorruptOrMissing().ifPresent(run -> refusals.add(run.corruption(disk, id)));
+        if (refusals.isEmpty()) {
+            replay.lostCommit(group, replayed.last(), commitRecord().committed(), newest)
+                    .ifPresent(refusals::add);
+        }
         GroupOpening.missingSnapshot(
                         directory(), replayed.base().index(), newest, snapshotExamination.corruptSnapshots())
                 .ifPresent(refusals::add);

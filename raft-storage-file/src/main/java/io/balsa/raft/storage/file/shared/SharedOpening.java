@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.DiskFile;
 import io.balsa.raft.storage.file.directory.CommitFile;
@@ -24,6 +25,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,7 @@ public final class SharedOpening {
     private final CommitFile commits;
     private final WalSegments segments;
     private final GroupDirectories directories;
+    private final List<CorruptionException> lostCommits = new ArrayList<>();
 
     private SharedOpening(StoreContext context) throws IOException {
         this.context = context;
@@ -174,6 +177,7 @@ public final class SharedOpening {
         replay.corruption().keySet().forEach(store.collector::onCorruptSegment);
         Stream.concat(replay.corruption().values().stream(), replay.unattributedCorruption().stream())
                 .forEach(corruption -> store.report(corruption.finding()));
+        lostCommits.forEach(corruption -> store.report(corruption.finding()));
         return store;
     }
 
@@ -182,8 +186,11 @@ public final class SharedOpening {
      */
     private ReplayedLog recoverLog(CatalogEntry group) throws IOException {
         ReplayedLog replayed = replay.logOf(group);
+        long storeId = group.identityFile().identity().storeId();
+        LogPosition committed = commits.get(group.id(), storeId).committed();
         if (replay.unattributedCorruption().isEmpty()
-                && replayed.firstCorruptOrMissing().isEmpty()) {
+                && replayed.firstCorruptOrMissing().isEmpty()
+                && replayed.last().isAtLeastAsUpToDateAs(committed)) {
             return replayed;
         }
         SnapshotRecovery snapshots = directories.findSnapshots(group, 0);
@@ -213,6 +220,16 @@ public final class SharedOpening {
                 throw log.firstCorruptOrMissing().get().corruption(disk, group.id());
             }
             catalog.update(group.id(), entry -> entry.withPromisedAtLeast(log.last()));
+        }
+        Optional<CorruptionException> lostCommit = replay.lostCommit(group, log.last(), committed, snapshot);
+        if (lostCommit.isPresent()) {
+            long term = group.hardState().currentTerm();
+            if (!repairable || committed.term() > term) {
+                throw lostCommit.get();
+            }
+            lostCommits.add(lostCommit.get());
+            // The lost write may have gone beyond the commit, so the former end is unknown.
+            catalog.update(group.id(), entry -> entry.withPromisedAtLeast(new LogPosition(Long.MAX_VALUE, term)));
         }
         catalog.update(group.id(), entry -> entry.withBase(log.base()));
         return log.intactPrefix();

@@ -1,5 +1,7 @@
 package io.balsa.raft.storage.file.shared;
 
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.directory.SharedNames;
@@ -220,6 +222,24 @@ final class WalReplay {
                         List.copyOf(runs.getOrDefault(group.id(), Collections.emptyNavigableMap())
                                 .values()))
                 .after(group.base());
+    }
+
+    /**
+     * The corruption to report if a group has lost a committed entry, so that what looks like a torn write is a corrupt one (ADR 238).
+     *
+     * @param last the last entry of the group's replayed log
+     * @param committed the position in the group's commit record, which was durable before it was recorded
+     * @param snapshot the group's newest intact snapshot
+     */
+    Optional<CorruptionException> lostCommit(
+            CatalogEntry group, LogPosition last, LogPosition committed, Optional<SnapshotInfo> snapshot) {
+        LogPosition covered = snapshot.map(SnapshotInfo::last).orElse(LogPosition.ZERO);
+        if (Stream.of(last, covered, group.promised()).anyMatch(known -> known.isAtLeastAsUpToDateAs(committed))) {
+            return Optional.empty();
+        }
+        String file = SharedNames.segment(end.segment());
+        return Optional.of(
+                Corruption.ofLostCommit(disk, file, end.position(), "the log of group " + group.id(), last, committed));
     }
 
     /** Corruption whose group is unknown, so that every group may have lost entries. */

@@ -35,7 +35,7 @@ final class HostFiles {
         return names.isEmpty() ? 0 : withFile(disk, names.get(names.size() - 1), DiskFile::size);
     }
 
-    /** Flips a bit of the log. Call it after a clean shutdown: otherwise a corrupt last batch looks like a torn one. */
+    /** Flips a bit of the log. Call it after a clean shutdown: otherwise a last batch without a commit record looks torn. */
     void flipLogBit() {
         expectLogLoss();
         // Favours early offsets, because the end of the segment may be unused.

@@ -30,6 +30,7 @@ final class HostRollbacks implements DiskRollbacks.Servers {
         DiskRollbacks rollbacks =
                 new DiskRollbacks(this, cluster.groups.size(), cluster.plan, cluster.world, cluster.coverage);
         rollbacks.rollBackMinorities();
+        rollbacks.corruptLastWrite();
         cluster.groups.forEach(SimulatedGroup::awaitQuiescence);
         cluster.groups.forEach(group -> group.oracle.fullCheck());
         coverage.count(HostCounter.ROLLBACKS_NOTICED, cluster.coverage.of(Counter.ROLLBACKS_NOTICED));

@@ -24,7 +24,8 @@ import java.util.stream.IntStream;
 
 /**
  * The rollback scenario of nodes and of hosts, on three servers that vote in every group. First, single servers return to earlier images
- * of their disks, and must catch up (D11). Then two return together and go on without the third, which must keep its entries (H5).
+ * of their disks, and must catch up (D11), as must one whose last write is corrupt. Then two return together and go on without the third,
+ * which must keep its entries (H5).
  *
  * <p>A rolled-back server that no leader has reached yet can elect a leader that lacks committed entries, and no protocol prevents that.
  * The first part avoids such elections, so the oracle checks all of it.
@@ -123,6 +124,38 @@ public final class DiskRollbacks {
             }
             converge();
         }
+    }
+
+    /**
+     * A server crashes, and its last write is corrupt. Only its commit record shows that the write was not torn, and only the stopped
+     * leader has the entry, so a vote of the victim would lose it (D4). No other client may write any more.
+     */
+    public void corruptLastWrite() {
+        int victim = 1 + draws.nextInt(3);
+        int leader = others(victim).get(draws.nextInt(2));
+        int lagging = 6 - victim - leader;
+        moveLeadersTo(leader);
+        converge();
+        servers.crash(lagging);
+        LogWrites writes = new LogWrites(servers.process(victim).disk());
+        write(1);
+        converge();
+        servers.crash(leader);
+        servers.advance(2 * SECOND); // lets the victim record its commits
+        boolean isProven = groups.stream()
+                .map(group -> node(victim, group).status())
+                .allMatch(status -> status.commitIndex() == status.lastIndex());
+        servers.crash(victim);
+        if (isProven) { // otherwise the leader has appended a time entry meanwhile
+            groups.forEach(group -> servers.oracle(group).onCorrupted(NodeId.of(victim)));
+            servers.process(victim).diskFaults().endFaults();
+            writes.corruptOne(draws);
+        }
+        servers.start(victim);
+        servers.start(lagging);
+        servers.advance(4 * SECOND);
+        servers.start(leader);
+        converge();
     }
 
     /** Half of the images leave the databases out, which are then ahead of the log, as after a disk has lost its last batches. */
