@@ -4,7 +4,10 @@ import io.balsa.raft.cluster.Member;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The request was not accepted because this server is not the leader. Retry at {@link #leader}, if known. */
+/**
+ * The request was not accepted because this server is not the leader. Retry at {@link #leader}, if known. A restored or forced sole
+ * voter refuses commands in this way while it hears of another history's leader.
+ */
 public final class NotLeaderException extends RaftException {
 
     private static final long serialVersionUID = 1L;
@@ -19,6 +22,12 @@ public final class NotLeaderException extends RaftException {
                         .orElse("not the leader, and no leader is known at the moment"),
                 null);
         this.leader = leader.orElse(null);
+    }
+
+    /** Creates an exception that names no leader, and says why this server does not act as one. */
+    public NotLeaderException(String message) {
+        super(message, null);
+        leader = null;
     }
 
     /** The leader and its address; empty while there is none, or this server has not heard of it. */

@@ -78,6 +78,7 @@ public final class Call {
     private final int entryLevel;
     private final ValueFormat format;
     private final int applicationLevel;
+    private final boolean forked;
     private final long timeIndex;
     private final @Nullable Runnable onProgress;
 
@@ -86,20 +87,22 @@ public final class Call {
             int entryLevel,
             ValueFormat format,
             int applicationLevel,
+            boolean forked,
             long timeIndex,
             @Nullable Runnable onProgress) {
         this.kind = kind;
         this.entryLevel = entryLevel;
         this.format = format;
         this.applicationLevel = applicationLevel;
+        this.forked = forked;
         this.timeIndex = timeIndex;
         this.onProgress = onProgress;
     }
 
     /** A call on a state that has this format, and the format's library level. */
     public static Call of(Kind kind, ValueFormat format, int applicationLevel) {
-        return new Call(
-                kind, kind.followsEntryRules() ? format.libraryLevel() : NO_LEVEL, format, applicationLevel, 0, null);
+        int entryLevel = kind.followsEntryRules() ? format.libraryLevel() : NO_LEVEL;
+        return new Call(kind, entryLevel, format, applicationLevel, false, 0, null);
     }
 
     /** A command at this library level, with the level's default format and no application level. */
@@ -113,27 +116,34 @@ public final class Call {
     }
 
     public Call withApplicationLevel(int level) {
-        return new Call(kind, entryLevel, format, level, timeIndex, onProgress);
+        return new Call(kind, entryLevel, format, level, forked, timeIndex, onProgress);
+    }
+
+    /** This call on a state whose history {@linkplain #isForked is forked}, or is not. */
+    public Call withForked(boolean isForked) {
+        return new Call(kind, entryLevel, format, applicationLevel, isForked, timeIndex, onProgress);
     }
 
     /** This call with another format and {@link #stateLevel}. The {@link #entryLevel} stays. */
     public Call withFormat(ValueFormat other) {
-        return new Call(kind, entryLevel, other, applicationLevel, timeIndex, onProgress);
+        return new Call(kind, entryLevel, other, applicationLevel, forked, timeIndex, onProgress);
     }
 
     /** The call of the time entry at this index, on the same state as this command. */
     public Call atTimeEntry(long index) {
-        return new Call(Kind.TIME, entryLevel, format, applicationLevel, index, onProgress);
+        return new Call(Kind.TIME, entryLevel, format, applicationLevel, forked, index, onProgress);
     }
 
     /** A restore within this call. A command or a snapshot that calls {@code restore} itself stays what it is. */
     public Call restoring() {
-        return isBesideState() ? new Call(Kind.RESTORE, NO_LEVEL, format, applicationLevel, 0, onProgress) : this;
+        return isBesideState()
+                ? new Call(Kind.RESTORE, NO_LEVEL, format, applicationLevel, forked, 0, onProgress)
+                : this;
     }
 
     /** This call with an observer of {@link #reportProgress}, which must not throw. */
     public Call reportingTo(Runnable observer) {
-        return new Call(kind, entryLevel, format, applicationLevel, timeIndex, observer);
+        return new Call(kind, entryLevel, format, applicationLevel, forked, timeIndex, observer);
     }
 
     // --- entering ---
@@ -217,6 +227,11 @@ public final class Call {
     /** The application level of the state that this call works on, or {@link #NO_LEVEL}. */
     public int applicationLevel() {
         return applicationLevel;
+    }
+
+    /** Whether this call is a command or a time entry that follows a restore or a forced membership in the log. */
+    public boolean isForked() {
+        return forked;
     }
 
     /** The index of the time entry, which distinguishes two calls of {@code advance} with the same log time. */

@@ -33,6 +33,11 @@ public record History(long id, boolean upgraded, List<Fork> forks) {
         return id != 0;
     }
 
+    /** Whether a restore or a forced membership started this history. */
+    public boolean isForked() {
+        return !forks.isEmpty();
+    }
+
     /** The history that a forced membership starts. Every node that replays the entry derives the same id. */
     public History forkAt(LogPosition entry, long previousTerm, byte[] membership) {
         long hash = (((id ^ entry.index()) * FNV_PRIME) ^ entry.term()) * FNV_PRIME;

@@ -47,7 +47,9 @@ public enum LibraryFeature {
     /** The JSON codec reads an absent {@code Optional} of a tree, or of another {@code Optional}, as empty (ADR 198). */
     EMPTY_REFERENCES(6),
     /** Replicas compare what their changes write to tables and RocksDB (ADR 230). */
-    COMPARED_WRITES(7);
+    COMPARED_WRITES(7),
+    /** Lock tokens and revisions skip ahead after a restore or a forced membership (ADR 239). */
+    SKIPPED_TOKENS(7);
 
     /** The highest library level that this release supports. */
     public static final int LATEST_LEVEL = 7;

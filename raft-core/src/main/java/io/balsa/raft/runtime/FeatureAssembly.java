@@ -89,7 +89,7 @@ final class FeatureAssembly {
     /** Lists the features in the order in which they are called. {@link MessageGate} explains the order of the message filters. */
     Features plugIn(Consumer<Input> stepUnobserved) {
         Features features = new Features();
-        plugInSplitMonitor(features);
+        SplitMonitor splitMonitor = plugInSplitMonitor(features);
         features.duties().add(groupState);
         features.messageFilters().addAll(List.of(groupState, state.history.gate(), removal));
         departure.forwarder().ifPresent(features.messageFilters()::add);
@@ -98,6 +98,7 @@ final class FeatureAssembly {
         features.observers().add(state.history.gate());
         departure.timekeeper().ifPresent(timekeeper -> plugInTime(features, timekeeper));
         plugInForwarding(features);
+        features.proposalFilters().add(splitMonitor); // after the forwarded commands have joined the node's own
         SnapshotFetcher fetcher = snapshotFetcher();
         SnapshotDonor donor = snapshotDonor();
         features.duties()
@@ -122,13 +123,14 @@ final class FeatureAssembly {
         return features;
     }
 
-    private void plugInSplitMonitor(Features features) {
+    private SplitMonitor plugInSplitMonitor(Features features) {
         Optional<Peers> configured = placement.isShared() ? Optional.empty() : Optional.of(agents.peers);
-        SplitMonitor monitor =
-                new SplitMonitor(state.core, state.groupLog, state.history.probes(), parts, configured, seams.clock());
+        SplitMonitor monitor = new SplitMonitor(
+                state.core, state.groupLog, state.history.probes(), parts, configured, agents.requests, seams.clock());
         features.duties().add(monitor);
         features.messageFilters().add(monitor);
         split = monitor::isSplit;
+        return monitor;
     }
 
     private List<Duty> plugInHandover(Features features) {

@@ -64,6 +64,7 @@ final class LevelTableTest {
             case TABLE_KEYS -> "unpaired surrogate";
             case EMPTY_REFERENCES -> "Optional<JsonNode>";
             case COMPARED_WRITES -> "compare what they write";
+            case SKIPPED_TOKENS -> "skip ahead";
         };
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
@@ -35,17 +36,20 @@ final class ForcedSoleVoterTest {
     private SteppedCluster cluster;
 
     @Test
-    void isUnreadyWhileItsPeersLeadClustersOfTheirOwn() {
+    void isUnreadyAndRefusesCommandsWhileItsPeersLeadClustersOfTheirOwn() {
         start(true);
         force(1, 2, 3);
         List.of(1, 2, 3)
                 .forEach(id -> assertThat(healthWithForeignPeer(id).ready()).isFalse());
+        List.of(1, 2, 3).forEach(this::assertRefusesCommands);
 
         cluster.stop(2);
         cluster.stop(3);
         cluster.advance(MANY_TIMEOUTS);
 
         assertThat(cluster.node(1).health()).isEqualTo(new RaftHealth(true, true, List.of()));
+        assertAcceptsCommands(1);
+        assertThat(cluster.applied(1)).containsExactly("accepted");
     }
 
     @ParameterizedTest
@@ -56,12 +60,37 @@ final class ForcedSoleVoterTest {
         long other = 6 - forced - cluster.awaitLeader();
         force(forced);
         assertThat(healthWithForeignPeer(forced).ready()).isFalse();
+        assertRefusesCommands(forced);
         assertThat(cluster.node(other).health().ready()).isTrue();
+        assertAcceptsCommands(6 - forced - other);
 
         cluster.stop(other);
         cluster.advance(MANY_TIMEOUTS);
 
         assertThat(healthWithForeignPeer(forced).ready()).isTrue();
+        assertAcceptsCommands(forced);
+    }
+
+    @Test
+    void keepsServingBesideALaterCopyOfItself() {
+        start(true);
+        cluster.stop(2);
+        cluster.stop(3);
+        cluster.wipe(2);
+        force(1);
+        cluster.start(2);
+        var added = cluster.node(1).membership().addLearner(2, "local:2");
+        cluster.advance(MANY_TIMEOUTS);
+        assertThat(added).isCompleted();
+
+        force(2);
+
+        assertRefusesCommands(2);
+        var removed = cluster.node(1).membership().remove(2);
+        cluster.advance(MANY_TIMEOUTS);
+        assertThat(removed).isCompleted();
+        assertThat(healthWithForeignPeer(1).ready()).isTrue();
+        assertAcceptsCommands(1);
     }
 
     @Test
@@ -128,6 +157,25 @@ final class ForcedSoleVoterTest {
             cluster.start(id);
         }
         cluster.advance(MANY_TIMEOUTS);
+    }
+
+    private void assertRefusesCommands(long id) {
+        var refused = cluster.propose(id, "refused");
+        cluster.advance(Duration.ofMillis(100));
+
+        assertThat(refused)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOf(NotLeaderException.class)
+                .withMessageContaining("there are two clusters");
+    }
+
+    private void assertAcceptsCommands(long id) {
+        var accepted = cluster.propose(id, "accepted");
+        cluster.advance(Duration.ofMillis(100));
+
+        assertThat(accepted).isCompleted();
     }
 
     private RaftHealth healthWithForeignPeer(long id) {

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("exports") // only the node uses Measured
 public final class CoordinationStateMachine implements TimedStateMachine, QueryHandler, CommandValidator, Measured {
 
+    /** After a fork, each term moves tokens and revisions ahead by this much. They stay below 2⁵³ for every term that is skipped to. */
+    private static final long REVISIONS_PER_TERM = 1_000_000;
+
     private final StateMeter meter = new StateMeter();
     private Tables tables = new Tables(0);
     private long expiredLeases; // by this instance, so not part of the state
@@ -52,24 +55,35 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
         } catch (IllegalArgumentException e) { // a wrapper or the builder replaced the validator
             return Reply.of(Status.MALFORMED).encode();
         }
-        return execute(operation, command.index(), command.time()).encode();
+        return execute(operation, leastRevision(command), command.time()).encode();
     }
 
-    Reply execute(Operation operation, long index, long time) {
-        Reply reply = dispatch(operation, index, time);
+    /**
+     * The lowest token or revision that the command may get. A restore or a forced membership reuses the indexes of lost entries, but
+     * skips terms, so from then on the term counts too (ADR 239).
+     */
+    private static long leastRevision(Command command) {
+        Call call = Call.current();
+        return call.isForked() && call.isEntryWith(LibraryFeature.SKIPPED_TOKENS)
+                ? command.term() * REVISIONS_PER_TERM + command.index()
+                : command.index();
+    }
+
+    Reply execute(Operation operation, long leastRevision, long time) {
+        Reply reply = dispatch(operation, leastRevision, time);
         publishUsage();
         return reply;
     }
 
-    private Reply dispatch(Operation operation, long index, long time) {
+    private Reply dispatch(Operation operation, long leastRevision, long time) {
         if (operation instanceof Operation.Renew renew) {
             return renew(renew, time);
         } else if (operation instanceof Operation.Acquire acquire) {
-            return acquire(acquire, index);
+            return acquire(acquire, leastRevision);
         } else if (operation instanceof Operation.Release release) {
             return release(release);
         } else if (operation instanceof Operation.Put put) {
-            return put(put, index);
+            return put(put, leastRevision);
         } else if (operation instanceof Operation.Delete delete) {
             return delete(delete);
         } else if (operation instanceof Operation.Grant grant) {
@@ -160,7 +174,7 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
 
     // --- keys ---
 
-    private Reply put(Operation.Put put, long index) {
+    private Reply put(Operation.Put put, long leastRevision) {
         boolean isLeased = put.lease() != Operation.NO_LEASE;
         KeyRow old = tables.key(put.key());
         int bytes = Text.KEY.sizeOf(put.key()) + Text.VALUE.sizeOf(put.value());
@@ -177,7 +191,7 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
         if (joinsLease && tables.keyCountOf(put.lease()) >= Limits.MAX_KEYS_PER_LEASE) {
             return Reply.of(Status.TOO_MANY_KEYS_OF_LEASE);
         }
-        long revision = tables.nextRevision(index);
+        long revision = tables.nextRevision(leastRevision);
         tables.putKey(new KeyRow(put.key(), put.value(), revision, put.lease(), bytes));
         return new Reply(Status.OK, revision);
     }
@@ -197,7 +211,7 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
 
     // --- locks ---
 
-    private Reply acquire(Operation.Acquire acquire, long index) {
+    private Reply acquire(Operation.Acquire acquire, long leastRevision) {
         LeaseRow lease = usableLease(acquire.lease());
         if (lease == null || acquire.number() <= lease.highestNumber()) {
             // A repeated request gets its current status. A request that its release or a later request overtook
@@ -215,7 +229,7 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
             return Reply.of(Status.TOO_MANY_BYTES);
         }
         useUp(lease, acquire.number());
-        long token = tables.nextRevision(index);
+        long token = tables.nextRevision(leastRevision);
         tables.addRequest(new RequestRow(token, lease.id(), acquire.number(), acquire.name(), acquire.value()));
         return statusOf(lease.id(), acquire.number());
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
  * another client acquires the lock. Only fencing protects a resource from that: send the {@link #token} with each write, and let
  * the resource refuse any token below the highest that it has seen. Fencing does not depend on clocks.
  *
- * <p><b>Restores.</b> Restoring a backup or forcing a membership can lose holds and repeat tokens. Stop all clients before, and
- * reset the tokens that resources remember.
+ * <p><b>Restores.</b> Restoring a backup or forcing a membership can lose holds, so stop all clients before. From library level 7,
+ * tokens then skip ahead as terms do, so that a resource accepts the new holders and refuses the lost ones.
  */
 public final class Hold implements AutoCloseable {
 
@@ -30,7 +30,10 @@ public final class Hold implements AutoCloseable {
         this.token = token;
     }
 
-    /** The fencing token: the log index of the request. It is positive, and greater than that of every earlier holder of the lock. */
+    /**
+     * The fencing token. It is positive, and greater than that of every earlier holder of the lock. It is the log index of the request
+     * until the group is restored or forced, and then needs more than 32 bits.
+     */
     public long token() {
         return token;
     }

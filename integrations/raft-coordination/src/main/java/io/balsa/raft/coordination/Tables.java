@@ -79,9 +79,9 @@ final class Tables {
         return new Image(lastRevision, leases.capture(), keys.capture(), requests.capture(), revokedLeases.capture());
     }
 
-    /** The revision or token for the command at this index: the index, unless the state came from a cluster with a longer log. */
-    long nextRevision(long index) {
-        lastRevision = Math.max(index, lastRevision + 1);
+    /** The revision or token for a command: {@code least}, unless the state came from a cluster with a longer log. */
+    long nextRevision(long least) {
+        lastRevision = Math.max(least, lastRevision + 1);
         return lastRevision;
     }
 

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <table>
  *   <caption>The calls. "State" is the group's value format and both of its levels at the applied index.</caption>
  *   <tr><th>method</th><th>thread</th><th>kind</th><th>context</th><th>change</th></tr>
- *   <tr><td>apply, applyAll</td><td>apply</td><td>command</td><td>state</td><td>open</td></tr>
+ *   <tr><td>apply, applyAll</td><td>apply</td><td>command</td><td>state, and whether the history is forked</td><td>open</td></tr>
  *   <tr><td>advance</td><td>apply</td><td>time</td><td>state, and the entry's index</td><td>open</td></tr>
  *   <tr><td>levelChanged</td><td>apply</td><td>level change</td><td>state, at the new levels</td><td>open; a trial's is discarded</td></tr>
  *   <tr><td>nextDeadline</td><td>apply</td><td>deadline</td><td>state</td><td>that of advance; otherwise discarded</td></tr>
@@ -126,10 +126,10 @@ public final class Application {
         TypedState.of(machine).ifPresent(state -> state.join(changes));
     }
 
-    /** Sets the format and the levels of the applied state, which later calls see. */
-    public void setState(ValueFormat format, int applicationLevel) {
+    /** Sets the format and the levels of the applied state, and whether its history has a fork. Later calls see them. */
+    public void setState(ValueFormat format, int applicationLevel, boolean isForked) {
         changes.setFormat(format);
-        command = Call.of(Kind.COMMAND, format, applicationLevel);
+        command = Call.of(Kind.COMMAND, format, applicationLevel).withForked(isForked);
         query = Call.of(Kind.QUERY, format, applicationLevel);
         deadline = timed == null ? Call.NONE : Call.of(Kind.DEADLINE, format, applicationLevel);
     }

@@ -104,7 +104,7 @@ class StateSnapshotsTest {
 
     private SnapshotWriter captureAt(int libraryLevel) {
         Application application = new Application(machine);
-        application.setState(ValueFormat.at(libraryLevel), 1);
+        application.setState(ValueFormat.at(libraryLevel), 1, /* isForked= */ false);
         return application.capture(/* isShared= */ false).orElseThrow();
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.feature.history;
 
+import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Membership;
@@ -17,28 +18,34 @@ import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.consensus.Duty;
 import io.balsa.raft.runtime.consensus.MessageFilter;
 import io.balsa.raft.runtime.consensus.Peers;
+import io.balsa.raft.runtime.consensus.ProposalFilter;
+import io.balsa.raft.runtime.consensus.Requests;
 import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.runtime.request.Proposal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Looks for other histories around a restored or forced sole voter, which needs no peer to lead (ADR 134). It affects only the
- * node's health. Runs on the consensus thread; any thread may call {@link #problems} and {@link #isSplit}.
+ * Looks for other histories around a restored or forced sole voter, which needs no peer to lead (ADR 134). While one of them
+ * has a leader, the node is unready and refuses commands. Runs on the consensus thread; any thread may call {@link #problems} and
+ * {@link #isSplit}.
  */
-public final class SplitMonitor implements Duty, MessageFilter {
+public final class SplitMonitor implements Duty, MessageFilter, ProposalFilter {
 
     /** A peer is probed once per election timeout, and forgotten after this many without news. */
     private static final int REPORTED_TIMEOUTS = 5;
 
-    private record ForeignPeer(Problem problem, boolean hasLeader, long nanos) {}
+    /** @param isRival whether the peer has a live leader, and is no restored or forced copy of this node's own history */
+    private record ForeignPeer(Problem problem, boolean isRival, long nanos) {}
 
     private final RaftCore core;
     private final GroupLog log;
     private final HistoryProbes probes;
     private final NodeParts parts;
     private final Optional<Peers> peers;
+    private final Requests requests;
     private final Clock clock;
     private final long timeoutNanos;
     private final Map<NodeId, ForeignPeer> foreign = new SmallMap<>();
@@ -46,19 +53,26 @@ public final class SplitMonitor implements Duty, MessageFilter {
 
     /** @param peers empty on a host, which has no configured peers to probe */
     public SplitMonitor(
-            RaftCore core, GroupLog log, HistoryProbes probes, NodeParts parts, Optional<Peers> peers, Clock clock) {
+            RaftCore core,
+            GroupLog log,
+            HistoryProbes probes,
+            NodeParts parts,
+            Optional<Peers> peers,
+            Requests requests,
+            Clock clock) {
         this.core = core;
         this.log = log;
         this.probes = probes;
         this.parts = parts;
         this.peers = peers;
+        this.requests = requests;
         this.clock = clock;
         timeoutNanos = parts.config().electionTimeout().toNanos();
         nextProbeNanos = clock.nanoTime();
     }
 
     private boolean isActive() {
-        return !log.latest().history().forks().isEmpty()
+        return log.latest().history().isForked()
                 && core.role() == RaftRole.LEADER
                 && core.membership().voters().size() == 1;
     }
@@ -114,20 +128,30 @@ public final class SplitMonitor implements Duty, MessageFilter {
         }
         foreign.entrySet().removeIf(known -> !isRecent(known.getValue()));
         ForeignPeer before = foreign.get(id);
+        // This node may be a running cluster that was restored long ago. A restore of its own backup must not stop it.
+        boolean isCopy = peer.history().forkFrom(log.latest().history()).isPresent();
+        boolean isRival = hasLeader && !isCopy;
         // A message that mentions no leader must not cancel that leader's heartbeats.
-        if (before == null ? foreign.size() >= Membership.MAX_MEMBERS : before.hasLeader && !hasLeader) {
+        if (before == null ? foreign.size() >= Membership.MAX_MEMBERS : before.isRival && !isRival) {
             return;
         }
         String sentence = "this server was restored or forced into a cluster of one voter, with history "
                 + log.latest().history()
                 + ", but node " + id.value() + " has history " + peer.history()
-                + (hasLeader
-                        ? " and a leader: there are two clusters, so this server is not ready. Back up both, keep one, and let the other's servers join it empty"
-                        : " and reports no leader. Stop that node, move its data away and let it join empty");
-        if (before == null || before.hasLeader != hasLeader) {
+                + consequence(isCopy, hasLeader);
+        if (before == null || before.isRival != isRival) {
             parts.log().warn("term={} {}", core.currentTerm(), sentence);
         }
-        foreign.put(id, new ForeignPeer(new Problem(Kind.FOREIGN_HISTORY, sentence), hasLeader, clock.nanoTime()));
+        foreign.put(id, new ForeignPeer(new Problem(Kind.FOREIGN_HISTORY, sentence), isRival, clock.nanoTime()));
+    }
+
+    private static String consequence(boolean isCopy, boolean hasLeader) {
+        if (isCopy) {
+            return ", which was restored or forced from this one: there are two clusters. Stop the one that does not belong";
+        }
+        return hasLeader
+                ? " and a leader: there are two clusters, so this server is not ready and refuses commands. Back up both, keep one, and let the other's servers join it empty"
+                : " and reports no leader. Stop that node, move its data away and let it join empty";
     }
 
     private boolean isRecent(ForeignPeer peer) {
@@ -138,9 +162,26 @@ public final class SplitMonitor implements Duty, MessageFilter {
         return foreign.values().stream().filter(this::isRecent);
     }
 
-    /** Whether a peer has a live leader of another history. */
+    private Optional<ForeignPeer> rival() {
+        return foreign.isEmpty()
+                ? Optional.empty()
+                : recent().filter(ForeignPeer::isRival).findFirst();
+    }
+
+    /** Whether a peer has a live leader of another history, unless that history branched off this one. */
     public boolean isSplit() {
-        return recent().anyMatch(ForeignPeer::hasLeader);
+        return rival().isPresent();
+    }
+
+    /** One of the two clusters will be discarded, with every command that it has acknowledged. */
+    @Override
+    public List<Proposal> route(List<Proposal> proposals, Cycle cycle) {
+        Optional<ForeignPeer> rival = proposals.isEmpty() ? Optional.empty() : rival();
+        if (rival.isEmpty()) {
+            return proposals;
+        }
+        requests.fail(List.copyOf(proposals), new NotLeaderException(rival.get().problem.sentence()));
+        return List.of();
     }
 
     @Override
@@ -150,7 +191,7 @@ public final class SplitMonitor implements Duty, MessageFilter {
 
     @Override
     public boolean isSteady() {
-        return true;
+        return !isSplit();
     }
 
     @Override

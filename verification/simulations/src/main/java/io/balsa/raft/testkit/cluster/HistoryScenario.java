@@ -70,7 +70,7 @@ final class HistoryScenario {
         return foreign;
     }
 
-    /** Forces a single-voter membership on node 3 while the other nodes keep running. */
+    /** Forces a single-voter membership on node 3, and restarts the others once it has a write, which it would refuse beside them. */
     private List<ScriptedRun.Store> splitByForcedMembership() {
         bootstrapWithCompetingLeaders();
         cluster.perhapsStartClients();
@@ -78,9 +78,12 @@ final class HistoryScenario {
         ScriptedRun.Store store = cluster.storeOf(3);
         cluster.kill(3);
         cluster.write("own", 1, 2);
+        List<ScriptedRun.Store> others = List.of(cluster.storeOf(1), cluster.storeOf(2));
+        cluster.killAll();
         cluster.forceMembership(3);
         cluster.start(store, SupportedLevels.DEFAULT);
         cluster.write("foreign", 3);
+        others.forEach(other -> cluster.start(other, SupportedLevels.DEFAULT));
         return List.of(store);
     }
 

@@ -30,9 +30,11 @@ final class RollbackScenario implements DiskRollbacks.Servers {
         script.perhapsStartClients();
         rollbacks.rollBackMinorities();
         script.run.clients().forEach(SimulatedClient::stop);
+        rollbacks.corruptLastWrite();
         int survivor = rollbacks.rollBackMajority();
 
         List<String> kept = script.server(survivor).journal();
+        List.of(1, 2, 3).forEach(this::crash); // beside the others' leader, the forced server would refuse commands
         script.forceMembership(survivor);
         start(survivor);
         script.write("recovered", survivor);
