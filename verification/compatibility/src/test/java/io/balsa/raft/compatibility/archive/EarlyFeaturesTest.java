@@ -47,7 +47,7 @@ class EarlyFeaturesTest {
             case UNDONE_COMMANDS, TABLE_KEYS -> archive("a9370fdb/failures");
             case EMPTY_REFERENCES -> archive("b1935d97/memory-node");
             case COMPARED_WRITES -> Optional.empty(); // it changes only hashes, which WriteComparisonTest pins
-            case SKIPPED_TOKENS -> archive("9b2e6f15/backup");
+            case SKIPPED_TOKENS -> Optional.empty(); // no archive has a token from after a fork; see RestoredTokensTest
             // These decide what a leader may append, what a frame must carry, or the form of a new snapshot.
             case HISTORY_IDS, FILE_SETS, POLICY_PAUSE, PINNED_VALUE_FORMAT, HASH_RESTARTS, TERM_STARTS ->
                 Optional.empty();
