@@ -105,6 +105,15 @@ class WitnessCommandTest {
         }
     }
 
+    @Test
+    @DisplayName("refuses a directory with an unresolved variable")
+    void refusesAnUnresolvedDirectory() throws IOException {
+        directory = directory.resolve("$(VOLUME)");
+
+        assertThat(witness("127.0.0.1:0").err()).contains("--data", "unresolved variable");
+        assertThat(directory).doesNotExist();
+    }
+
     private void assertServesOperators(String url) throws IOException, InterruptedException {
         assertThat(get(url + "/health/ready", "").statusCode()).isEqualTo(200);
         assertThat(get(url + "/metrics", "wrong").statusCode()).isEqualTo(401);

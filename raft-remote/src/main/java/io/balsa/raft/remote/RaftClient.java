@@ -12,6 +12,7 @@ import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.EndpointAddress;
 import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.transport.http.Tls;
+import io.balsa.raft.transport.http.credential.Placeholder;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.TypedClient;
 import io.balsa.raft.version.LibraryVersions;
@@ -195,6 +196,7 @@ public final class RaftClient implements AutoCloseable {
         /** The bearer token to send. Trailing white space, such as the newline of a file, is ignored. */
         public Builder token(String value) {
             String word = value.stripTrailing();
+            Placeholder.refuseAsToken(word);
             if (!word.matches("[!-~]+")) {
                 throw new IllegalArgumentException(
                         "a token must consist of printable ASCII characters, without spaces");

@@ -8,6 +8,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.storage.file.SharedFileStorage;
+import io.balsa.raft.text.DataPath;
 import io.balsa.raft.transport.Transport;
 import java.nio.file.Path;
 import java.util.List;
@@ -92,7 +93,9 @@ final class HostConfiguration {
     @Bean(destroyMethod = "") // the host closes it
     @ConditionalOnMissingBean(HostStorage.class)
     SharedFileStorage raftHostStorage() {
-        Path data = Path.of(required("node.data", properties.node().data()));
+        Path data = DataPath.check(
+                "balsa.node.data",
+                Path.of(required("node.data", properties.node().data())));
         return settings.apply("balsa.storage", properties.storage(), SharedFileStorage.builder(new NioDisk(data)))
                 .build();
     }

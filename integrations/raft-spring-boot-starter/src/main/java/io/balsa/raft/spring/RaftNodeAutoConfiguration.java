@@ -12,6 +12,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.NioDisk;
+import io.balsa.raft.text.DataPath;
 import io.balsa.raft.text.Endpoint;
 import io.balsa.raft.transport.Transport;
 import io.balsa.raft.transport.http.HttpTransport;
@@ -146,7 +147,7 @@ public final class RaftNodeAutoConfiguration {
     @Bean(destroyMethod = "") // the node closes it
     @ConditionalOnMissingBean({Storage.class, HostConfiguration.class})
     FileStorage raftStorage() {
-        Path data = Path.of(required("node.data", node.data()));
+        Path data = DataPath.check("balsa.node.data", Path.of(required("node.data", node.data())));
         return settings.apply("balsa.storage", properties.storage(), FileStorage.builder(new NioDisk(data)))
                 .build();
     }

@@ -85,7 +85,7 @@ public final class RaftRemoteAutoConfiguration {
         RaftClient.Builder builder = RaftClient.builder()
                 .cluster(required("cluster", properties.cluster()))
                 .seeds(client.seedList());
-        Optional.ofNullable(client.token()).ifPresent(builder::token);
+        Optional.ofNullable(client.token()).ifPresent(token -> useToken(builder, token));
         client.timeoutDuration().ifPresent(builder::timeout);
         Optional.ofNullable(client.maxPendingBytes()).ifPresent(size -> limitPending(builder, size));
         sslContext(client.sslBundle()).ifPresent(builder::tls);
@@ -93,6 +93,14 @@ public final class RaftRemoteAutoConfiguration {
             builder.plaintext();
         }
         return builder.build();
+    }
+
+    private static void useToken(RaftClient.Builder builder, String token) {
+        try {
+            builder.token(token);
+        } catch (IllegalArgumentException e) {
+            throw RaftProperties.invalid("balsa.client.token", e);
+        }
     }
 
     /** The client sets its two limits together, so this repeats its default for the number of requests. */

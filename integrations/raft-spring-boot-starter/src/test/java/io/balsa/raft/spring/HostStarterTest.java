@@ -156,6 +156,7 @@ class HostStarterTest {
         "balsa.cluster=, balsa.cluster is not set",
         "balsa.node.id=one, balsa.node.id",
         "balsa.node.data=, balsa.node.data is not set",
+        "balsa.node.data=target/${UNSET_RAFT_DATA}, ${UNSET_RAFT_DATA}] has an unresolved variable",
         "balsa.peers.listen=, balsa.peers.listen is not set",
         "balsa.node.members.1=127.0.0.1:7001, balsa.node.members: set balsa.peers.listen",
         "balsa.node.learners.2=127.0.0.1:7002, balsa.node.learners: add",

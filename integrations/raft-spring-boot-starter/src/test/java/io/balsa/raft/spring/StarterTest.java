@@ -23,6 +23,7 @@ import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.transport.Transport;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,6 +102,17 @@ class StarterTest {
                 .doesNotHaveBean(RaftNode.class)
                 .doesNotHaveBean(RaftEndpoint.class)
                 .doesNotHaveBean(RaftClient.class));
+    }
+
+    @Test
+    @DisplayName("opens a store that is already in a directory named like a variable")
+    void keepsALiteralDirectory() throws IOException {
+        node().run(context -> assertThat(context).hasNotFailed());
+        Path literal = Files.move(directory.resolve("data"), directory.resolve("${UNSET_RAFT_DATA}"));
+
+        node("balsa.node.data=" + literal).run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(directory.toFile().list()).containsExactly("${UNSET_RAFT_DATA}");
     }
 
     @Test
@@ -278,6 +290,7 @@ class StarterTest {
         "balsa.cluster=, balsa.cluster is not set",
         "balsa.node.id=one, balsa.node.id",
         "balsa.node.data=, balsa.node.data is not set",
+        "balsa.node.data=target/${UNSET_RAFT_DATA}, ${UNSET_RAFT_DATA}] has an unresolved variable",
         "balsa.node.joins=true, [balsa.node.joins] were left unbound",
         "balsa.config.timeout=1s, balsa.config.timeout is unknown",
         "balsa.config.election-timeout=500, balsa.config.election-timeout is invalid",
@@ -286,6 +299,7 @@ class StarterTest {
         "balsa.transport.max-frame-bytes=1, balsa.transport.max-frame-bytes is invalid",
         "balsa.peers.secret-file=a balsa.peers.ssl-bundle=b, set only one of",
         "balsa.transport.port=1, balsa.transport.port is unknown",
+        "balsa.client.seeds=127.0.0.1:1 balsa.client.token=${UNSET_TOKEN}, balsa.client.token is invalid",
         "balsa.client.token=secret, balsa.client.seeds is not set",
         "'balsa.client.seeds=127.0.0.1:1,,127.0.0.1:2', balsa.client.seeds is invalid",
         "balsa.client.seeds=127.0.0.1:1 balsa.client.timeout=soon, balsa.client.timeout is invalid",

@@ -13,6 +13,7 @@ import io.balsa.raft.remote.admin.ServerUrls;
 import io.balsa.raft.remote.admin.json.AdminJson;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.NioDisk;
+import io.balsa.raft.text.DataPath;
 import io.balsa.raft.text.Lists;
 import io.balsa.raft.transport.http.HttpTransport;
 import java.io.IOException;
@@ -72,6 +73,7 @@ public final class WitnessCommand extends Subcommand {
         if (join == members.stream().anyMatch(member -> member.id().value() == id)) {
             throw usageError("--peers must list node " + id + " for a new cluster, and must not list it with --join");
         }
+        DataPath.check("--data", data);
         RaftConfig config = settings.config();
         HttpTransport transport =
                 listeners.transport().silenceTimeout(config.electionTimeout()).build();

@@ -1,6 +1,7 @@
 package io.balsa.raft.examples.production;
 
 import io.balsa.raft.event.EventLogConfig;
+import io.balsa.raft.text.DataPath;
 import io.balsa.raft.text.Durations;
 import io.balsa.raft.transport.http.Tls;
 import java.io.IOException;
@@ -142,6 +143,7 @@ record ServiceConfig(
         require(file, "data", data);
         require(file, "electionTimeout", electionTimeout);
         require(file, "events", events);
+        DataPath.check(file + ": data", data);
     }
 
     private static void require(Path file, String setting, @Nullable Object value) {

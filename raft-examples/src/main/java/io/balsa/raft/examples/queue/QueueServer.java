@@ -11,6 +11,7 @@ import io.balsa.raft.remote.http.Response;
 import io.balsa.raft.remote.http.Right;
 import io.balsa.raft.remote.http.Route;
 import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.text.DataPath;
 import io.balsa.raft.transport.http.HttpTransport;
 import io.balsa.raft.transport.http.Tls;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -79,7 +80,7 @@ final class QueueServer {
         return builder.cluster("queue")
                 .id(id)
                 .explicitBootstrap()
-                .storage(FileStorage.open(settings.path("data")))
+                .storage(FileStorage.open(DataPath.check("data", settings.path("data"))))
                 .config(RaftConfig.builder()
                         .forwardProposals(true)
                         .transferOnClose(true)

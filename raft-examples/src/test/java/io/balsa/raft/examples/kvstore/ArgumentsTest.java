@@ -65,6 +65,7 @@ class ArgumentsTest {
                 SERVER + " --data DIR --peers 1=http://a:1,2=http://a:1 | two peers have the address",
                 SERVER
                         + " --data DIR --peers 2=http://a:1,3=http://b:1 | id 1 is not in the peer list, which has [2, 3]",
+                SERVER + PEERS + " --data DIR/${ID}             | has an unresolved variable",
                 SERVER + PEERS + " --data DIR --id x            | 'x' is not a whole number",
                 SERVER + PEERS + " --data DIR --http localhost  | 'localhost' is not an address",
                 SERVER + PEERS + " --data DIR --http a:70000    | 'a:70000' is not an address",

@@ -35,6 +35,13 @@ class ServiceConfigTest {
         assertThat(readWith("\"1s\"", json).electionTimeout()).hasMillis(1500);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"~/data", "${DATA}/1"})
+    @DisplayName("refuses a data directory that only a shell would expand")
+    void refusesUnexpandedPaths(String path) {
+        assertThatThrownBy(() -> readWith("data/1", path)).hasMessageContaining("data [" + path + "]");
+    }
+
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"2", "2.0", "\"2\""})
     @DisplayName("accepts the common spellings of an id")

@@ -5,6 +5,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.transport.http.credential.Placeholder;
 import io.balsa.raft.version.LibraryVersions;
 import java.io.IOException;
 import java.net.URI;
@@ -353,6 +354,7 @@ public final class AdminClient {
         /** A bearer token. It is sent only over TLS or to loopback, unless {@link #plaintext} is set. */
         public Builder token(String value) {
             String word = value.stripTrailing(); // a token that was read from a file ends in a newline
+            Placeholder.refuseAsToken(word);
             if (!word.matches("[!-~]+")) {
                 throw new IllegalArgumentException("a token must be one word of printable ASCII characters");
             }

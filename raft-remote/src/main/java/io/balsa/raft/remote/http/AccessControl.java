@@ -3,6 +3,7 @@ package io.balsa.raft.remote.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.transport.http.credential.CredentialFile;
+import io.balsa.raft.transport.http.credential.Placeholder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -261,10 +262,11 @@ public final class AccessControl {
          *
          * @param name identifies the caller in messages and to the {@link Rule}; several tokens may share it
          * @param token a random string of 16 to 1,024 printable ASCII characters, without spaces. Trailing white space, such as the
-         *     newline of a file, is ignored.
+         *     newline of a file, is ignored. An unresolved variable, such as <code>${TOKEN}</code>, is refused.
          */
         public Builder token(String name, String token, Set<Right> rights) {
             String word = token.stripTrailing();
+            Placeholder.refuseAsToken(word);
             if (!TOKEN.matcher(word).matches()) {
                 throw new IllegalArgumentException(
                         "a token must have 16 to 1024 printable ASCII characters and no spaces");

@@ -13,6 +13,7 @@ import io.balsa.raft.examples.kvstore.server.ServerSettings.Serving;
 import io.balsa.raft.examples.kvstore.server.ServerSettings.SnapshotSettings;
 import io.balsa.raft.examples.kvstore.server.ServerSettings.Timing;
 import io.balsa.raft.remote.live.ServerPage;
+import io.balsa.raft.text.DataPath;
 import io.balsa.raft.text.Endpoint;
 import io.balsa.raft.text.Sizes;
 import java.io.IOException;
@@ -247,7 +248,7 @@ public final class ServerCommand extends Subcommand {
                             selfManaged.mode(spec.commandLine().getParseResult(), join, id, members, listen),
                             explicitBootstrap),
                     new Ports(listen, http, security, clientSecurity),
-                    data,
+                    DataPath.check("--data", data),
                     timing,
                     snapshots,
                     serving,

@@ -3,6 +3,7 @@ package io.balsa.raft.transport.http.tls;
 import static io.balsa.raft.transport.http.support.TransportLog.LOG;
 
 import io.balsa.raft.transport.http.credential.CredentialFile;
+import io.balsa.raft.transport.http.credential.Placeholder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -29,6 +30,9 @@ final class SecretFile {
      */
     private static final Pattern COMMENT =
             Pattern.compile(INVISIBLE + "(#.*|(//|/\\*|;|--|<!--).*\\s.*|[-=*/;_~]+)", Pattern.DOTALL);
+
+    /** Words, or a separator line. Any other comment may be a random secret that begins with {@code #}. */
+    private static final Pattern NEVER_RANDOM = Pattern.compile(".*\\s.*|[-=*/;_~#]+", Pattern.DOTALL);
 
     private static final Pattern BEGIN = Pattern.compile("-{4,5} ?BEGIN .*");
     private static final Pattern END = Pattern.compile("-{4,5} ?END .*");
@@ -62,7 +66,9 @@ final class SecretFile {
         }
         List<String> secrets = parse(file, lines);
         List<String> nonEmpty = lines.stream().filter(line -> !line.isEmpty()).toList();
-        if (nonEmpty.size() == 1 && secrets.isEmpty()) {
+        if (nonEmpty.size() == 1
+                && secrets.isEmpty()
+                && !NEVER_RANDOM.matcher(nonEmpty.get(0)).matches()) {
             secrets.add(requireValid(file + ": ", nonEmpty.get(0)));
             LOG.warn(
                     "The only line of {} looks like a comment but is used as the shared secret; if it is one, anyone can"
@@ -70,7 +76,7 @@ final class SecretFile {
                     file);
         }
         if (secrets.isEmpty()) {
-            throw new IOException(file + ": no secret found");
+            throw new IOException(file + ": no secret found; create one with 'openssl rand -hex 32'");
         }
         return withByteOrderMarks(secrets, bytes);
     }
@@ -109,6 +115,9 @@ final class SecretFile {
         // An editor that saves random bytes as UTF-8 turns most of them into this one character.
         if (secret.contains("\uFFFD")) {
             throw new IOException(where + "the secret is not UTF-8 text; create it with 'openssl rand -hex 32'");
+        }
+        if (Placeholder.is(secret)) {
+            throw new IOException(where + "the secret is an unresolved variable; write the secret in its place");
         }
         // A crash can leave a new file filled with zeros.
         if (secret.replace("\0", "").length() < MIN_LENGTH) {

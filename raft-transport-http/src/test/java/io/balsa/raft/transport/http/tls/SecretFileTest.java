@@ -113,6 +113,9 @@ class SecretFileTest {
     @ParameterizedTest
     @CsvSource({
         "'# @|# @', no secret found",
+        "'# write the shared secret of the cluster here', no secret found",
+        "========================================, no secret found",
+        "${THE_SHARED_SECRET_OF_THE_RAFT_CLUSTER}, line 1: the secret is an unresolved variable",
         "-----BEGIN CERTIFICATE-----|@|-----END CERTIFICATE-----, no secret found",
         "-----BEGIN KEY-----|@, line 1: this block has no END",
         "@|-----END KEY-----, line 2: this block has no BEGIN",
