@@ -50,6 +50,8 @@ class HelloTest {
         "raft-from, 1, 409, 'this server itself is node 1; node ids must be unique'",
         "raft-protocol, 3-4, 426, 'this server supports protocol versions 1-2, not 3-4'",
         "raft-session, abc, 409, 'this session has no active stream'",
+        "origin, http://test, 403, 'the request has an Origin header, so it comes from a web page and not from a node'",
+        "origin, null, 403, 'the request has an Origin header, so it comes from a web page and not from a node'",
         "raft-cluster, 'a b', 400, 'the header ''raft-cluster'' is malformed'",
         "raft-from, 0, 400, 'the header ''raft-from'' is malformed'",
         "raft-store, xyz, 400, 'the header ''raft-store'' is malformed'",
