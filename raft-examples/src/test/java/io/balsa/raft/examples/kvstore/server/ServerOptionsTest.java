@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore.server;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,9 +9,12 @@ import io.balsa.raft.event.EventLogConfig;
 import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.kvstore.Certificates;
 import io.balsa.raft.examples.kvstore.http.ClientSecurity;
+import io.balsa.raft.examples.kvstore.http.KvHttpServer;
 import io.balsa.raft.text.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,11 +28,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 @DisplayName("ServerOptionsTest: A kvstore server")
@@ -89,6 +96,34 @@ class ServerOptionsTest {
                     "POST /cluster/members",
                     "GET /admin/snapshot/export");
             assertThat(status(server, "GET /admin/snapshot/%65xport", "read")).isEqualTo(404);
+        }
+    }
+
+    @Test
+    @DisplayName("refuses to serve other machines unprotected")
+    void refusesAnOpenAddress() throws Exception {
+        Path grants = Files.writeString(directory.resolve("access"), "token read user read" + SECRET);
+        Endpoint open = Endpoint.parse("0.0.0.0:0");
+
+        for (String[] options : new String[][] {{}, {"--http-access=" + grants}}) {
+            ClientSecurity security = CommandLine.populateCommand(new ClientSecurity(), options);
+
+            assertThatThrownBy(() -> KvHttpServer.bind(open, security)).hasMessageContaining("--http-plaintext");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"localhost, , 404", "127.0.0.1, , 404", "other.example, , 403", "other.example, --http-plaintext, 404"})
+    @DisplayName("without credentials serves only requests that name it, unless plaintext is confirmed")
+    void checksTheHostName(String host, @Nullable String option, int status) throws Exception {
+        try (KvServer server = start(PEERS, Stream.ofNullable(option).toArray(String[]::new));
+                Socket socket = new Socket(
+                        InetAddress.getLoopbackAddress(), server.clientAddress().getPort())) {
+            await().until(() -> status(server, "GET /health/ready", "") == 200);
+
+            socket.getOutputStream().write(("GET /kv/a HTTP/1.1\r\nHost: " + host + "\r\n\r\n").getBytes(US_ASCII));
+
+            assertThat(socket.getInputStream().readNBytes(12)).asString(US_ASCII).isEqualTo("HTTP/1.1 " + status);
         }
     }
 
