@@ -1,5 +1,6 @@
 package io.balsa.raft.imports;
 
+import io.balsa.raft.permission.FileAccess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -59,7 +60,7 @@ final class Workspace implements AutoCloseable {
     }
 
     private void lock() throws IOException {
-        Files.createDirectories(root);
+        FileAccess.PRIVATE.ensureDirectory(root);
         try (Stream<Path> files = Files.list(root)) {
             if (files.findAny().isPresent() && !Files.exists(marker)) {
                 throw new IOException("no import created " + root + "; choose another name for the backup");
@@ -71,7 +72,7 @@ final class Workspace implements AutoCloseable {
         }
         owned = true;
         deleteWork();
-        Files.createDirectory(copy());
+        FileAccess.PRIVATE.createDirectory(copy());
     }
 
     Path copy() {

@@ -54,11 +54,10 @@ final class RocksFiles {
     }
 
     /**
-     * Puts a snapshot's files into a new directory, and syncs it. Each file is verified before the next is read: the node sees progress
+     * Puts a snapshot's files into an empty directory, and syncs it. Each file is verified before the next is read: the node sees progress
      * only in reads of the snapshot, and would take one pass over a large database for a stall.
      */
     static void writeVerified(SnapshotFiles files, Path directory) throws IOException {
-        Files.createDirectories(directory);
         for (String name : files.names()) {
             Path file = directory.resolve(name);
             if (!RocksCapture.isImmutable(name) || !files.link(name, file)) {

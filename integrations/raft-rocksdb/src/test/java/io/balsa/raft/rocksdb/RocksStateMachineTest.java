@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import io.balsa.raft.Command;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.RecordChanges;
+import io.balsa.raft.fixtures.OtherUsers;
 import io.balsa.raft.storage.SnapshotFile;
 import io.balsa.raft.testkit.conformance.DatabaseConformance;
 import io.balsa.raft.testkit.conformance.DatabaseUnderTest;
@@ -69,6 +70,31 @@ final class RocksStateMachineTest implements DatabaseUnderTest<RocksStateMachine
     Stream<DynamicTest> conforms() {
         return DatabaseConformance.checks().stream()
                 .map(check -> dynamicTest(check.name(), () -> check.run(this, directory)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void otherUsersCanReadTheDatabaseOnlyIfTheyAlreadyCould(boolean admitted) throws IOException {
+        try (RocksStateMachine machine = create(directory)) {
+            openAndWrite(machine);
+        }
+        assertThat(OtherUsers.readableIn(directory)).isEmpty();
+        if (admitted) {
+            OtherUsers.admitTo(directory);
+        }
+
+        try (RocksStateMachine machine = create(directory)) {
+            machine.open(records::put);
+            ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+            try (FileCapture capture = machine.capture()) {
+                capture.writeTo(snapshot);
+                assertThat(OtherUsers.readableIn(directory).isEmpty()).isEqualTo(!admitted);
+            }
+            machine.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+        }
+
+        assertThat(OtherUsers.readableIn(directory).contains(directory.resolve("live/CURRENT")))
+                .isEqualTo(admitted);
     }
 
     @Test

@@ -99,7 +99,7 @@ final class RocksTuningTest {
             assertThatThrownBy(() -> open(machine)).hasMessageContaining(commands.name());
         }
 
-        assertThat(directory.resolve("live")).doesNotExist();
+        assertThat(directory.resolve("live")).isEmptyDirectory();
     }
 
     static Stream<Tuned> neutralized() {

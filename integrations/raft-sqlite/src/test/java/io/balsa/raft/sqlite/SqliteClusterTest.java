@@ -11,6 +11,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -52,6 +53,16 @@ final class SqliteClusterTest {
 
         assertThat(contents(cluster.leader()).split(",", -1)).hasSize(8).doesNotHaveDuplicates();
         assertThat(cluster.followers()).map(this::contents).containsOnly(contents(cluster.leader()));
+    }
+
+    @Test
+    void aClusterThatRestartsBeforeItsFirstCommandIsStrict() {
+        List<Long> ids = List.of(1L, 2L, 3L);
+
+        ids.forEach(cluster::kill);
+        ids.forEach(cluster::restart);
+
+        assertThat(propose("SELECT current_date")).contains("refused: CURRENT_DATE");
     }
 
     @Tag("long")

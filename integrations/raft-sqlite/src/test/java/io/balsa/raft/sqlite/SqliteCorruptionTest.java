@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.balsa.raft.CorruptStateException;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.RecordChanges;
+import io.balsa.raft.fixtures.OtherUsers;
 import io.balsa.raft.sqlite.copy.SqliteCapture;
 import io.balsa.raft.sqlite.integrity.IntegrityCheck;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
@@ -30,6 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.sqlite.Collation;
 import org.sqlite.Function;
 import org.sqlite.SQLiteConnection;
@@ -128,6 +131,27 @@ final class SqliteCorruptionTest {
             machine.restore(new ByteArrayInputStream(snapshotOf(machine)));
 
             assertThat(Script.query(machine, COUNT)).isEqualTo("100");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void otherUsersCanReadARebuiltDatabaseOnlyIfTheyCouldReadTheOldOne(boolean admitted) throws IOException {
+        try (SqliteStateMachine machine = open();
+                FileCapture capture = machine.capture()) {
+            assertThat(capture.files()).isNotEmpty();
+            assertThat(OtherUsers.readableIn(directory)).isEmpty();
+        }
+        if (admitted) {
+            OtherUsers.admitTo(directory);
+        }
+        Files.write(file, withZeroedPage(0));
+
+        try (SqliteStateMachine machine = new SqliteStateMachine(file, APPLICATION)) {
+            assertThatThrownBy(() -> machine.open((key, value) -> {})).isInstanceOf(CorruptStateException.class);
+            machine.clear();
+
+            assertThat(OtherUsers.readableIn(directory).contains(file)).isEqualTo(admitted);
         }
     }
 

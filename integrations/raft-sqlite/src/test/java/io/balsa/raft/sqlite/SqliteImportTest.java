@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.ExportedSnapshot;
 import io.balsa.raft.SnapshotFiles;
 import io.balsa.raft.fixtures.Directories;
+import io.balsa.raft.fixtures.OtherUsers;
 import io.balsa.raft.imports.DatabaseImport;
 import io.balsa.raft.storage.FileManifest;
 import java.io.IOException;
@@ -78,6 +79,16 @@ final class SqliteImportTest {
                         "PRAGMA user_version",
                         "PRAGMA application_id"))
                 .containsExactly("5é", "9b", "41", "balsa wood", "7", "8");
+    }
+
+    @Test
+    void writesAPrivateBackup() throws Exception {
+        create("CREATE TABLE notes (text)", "INSERT INTO notes VALUES ('secret')");
+
+        assertThat(imported("SELECT text FROM notes")).containsExactly("secret");
+
+        assertThat(backup).isNotEmptyFile();
+        assertThat(OtherUsers.readableIn(directory)).containsExactly(source);
     }
 
     @ParameterizedTest

@@ -3,8 +3,10 @@ package io.balsa.raft.cli.backup;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.scan.Coverage;
+import io.balsa.raft.permission.FileAccess;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.storage.file.NioDisk;
+import io.balsa.raft.text.DataPath;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -67,6 +69,9 @@ final class BackupDirectory {
     Closeable claim() throws IOException, CommandFailure {
         if (Files.exists(path) && !Files.isDirectory(path)) {
             throw new CommandFailure(ExitCode.USAGE, path + " is not a directory, which --all-groups needs");
+        }
+        if (!Files.exists(path.resolve(MARKER))) {
+            DataPath.check("the directory", path);
         }
         disk.createDirectory();
         requireUsable();
@@ -150,7 +155,7 @@ final class BackupDirectory {
     }
 
     private FileChannel createPart(String name) throws IOException {
-        return FileChannel.open(
+        return FileAccess.PRIVATE.open(
                 path.resolve(name + PART),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,

@@ -10,6 +10,7 @@ import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.permission.FileAccess;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSource;
@@ -17,6 +18,7 @@ import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.storage.file.StoreInspection;
 import io.balsa.raft.storage.file.StoreReport;
+import io.balsa.raft.text.DataPath;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -149,7 +151,7 @@ final class LogSnapshotCommand extends Subcommand {
             Path part = file.resolveSibling(file.getFileName() + ".part");
             try {
                 boolean whole = false;
-                try (FileChannel out = FileChannel.open(
+                try (FileChannel out = FileAccess.PRIVATE.open(
                         part,
                         StandardOpenOption.CREATE,
                         StandardOpenOption.TRUNCATE_EXISTING,
@@ -239,6 +241,7 @@ final class LogSnapshotCommand extends Subcommand {
         }
 
         final void requireDirectory() throws CommandFailure {
+            DataPath.check("--data", data);
             if (Files.exists(data) && !Files.isDirectory(data)) {
                 throw new CommandFailure(ExitCode.USAGE, data + " is not a directory");
             }

@@ -8,6 +8,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.fixtures.OtherUsers;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.runtime.state.TimeEntry;
 import io.balsa.raft.storage.CommitRecord;
@@ -18,6 +19,7 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.NioDisk;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
@@ -115,6 +117,26 @@ class LogCommandTest {
         assertThat(err.toString())
                 .contains(
                         "needs --cluster-name", "unused group id", "command --group", "has no group 8", "single group");
+    }
+
+    @Test
+    @DisplayName("an export and the store that it seeds are private")
+    void privateFiles() throws IOException {
+        assertThat(log("snapshot export --data DIR/store DIR/backup")).isZero();
+        assertThat(log("snapshot import --data DIR/seeded --id 1 DIR/backup")).isZero();
+
+        assertThat(OtherUsers.readableIn(directory)).isEmpty();
+    }
+
+    @Test
+    @DisplayName("snapshot import refuses a directory with an unresolved variable")
+    void unresolvedDirectory() {
+        assertThat(log("snapshot export --data DIR/store DIR/backup")).isZero();
+
+        assertThat(log("snapshot import --data DIR/${DATA} --id 1 DIR/backup")).isEqualTo(2);
+
+        assertThat(err.toString()).contains("--data", "unresolved variable");
+        assertThat(directory.resolve("${DATA}")).doesNotExist();
     }
 
     @Test

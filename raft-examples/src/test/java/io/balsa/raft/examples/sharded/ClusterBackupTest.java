@@ -13,6 +13,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.OtherUsers;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.transport.http.HttpTransport;
@@ -237,6 +238,27 @@ class ClusterBackupTest {
         }
         assertThat(run(0, "features --json" + hosts.cluster(1)).out()).startsWith("{\"group\":0,\"active\":");
         assertThat(run(0, "features --group 0" + hosts.cluster(1)).err()).isEmpty();
+    }
+
+    @Test
+    void aBackupIsPrivate() throws IOException {
+        hosts.start(1);
+        hosts.createRange(0, 1, 1);
+        eventually().until(() -> hosts.leader(1).status().appliedIndex() > 0);
+
+        backup(0, hosts.cluster(1));
+
+        assertThat(OtherUsers.readableIn(directory)).isEmpty();
+    }
+
+    @Test
+    void aDirectoryWithAnUnresolvedVariableIsRefused() {
+        hosts.start(1);
+
+        Result printed = run(2, "backup " + directory + "/${DAY} --all-groups" + hosts.cluster(1));
+
+        assertThat(printed.err()).contains("unresolved variable");
+        assertThat(directory.resolve("${DAY}")).doesNotExist();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.balsa.raft.sqlite.copy;
 
 import io.balsa.raft.cleanup.Cleanup;
+import io.balsa.raft.permission.FileAccess;
 import io.balsa.raft.sqlite.integrity.IntegrityCheck;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.io.IOException;
@@ -60,9 +61,13 @@ public final class CorruptFiles {
         return found;
     }
 
-    /** No connection may be open. SQLite ignores a write-ahead log without its database, so a crash leaves no half of either. */
+    /**
+     * Leaves an empty database. No connection may be open. SQLite ignores a write-ahead log without its database, so a crash leaves no half
+     * of either.
+     */
     public void setAside() throws IOException {
         Path real = Files.exists(file) ? file.toRealPath() : file;
+        FileAccess access = FileAccess.like(file);
         boolean first = !Files.exists(kept);
         Files.createDirectories(kept);
         for (String suffix : List.of("", "-wal", "-shm")) {
@@ -73,6 +78,7 @@ public final class CorruptFiles {
                 Files.deleteIfExists(part);
             }
         }
+        Sqlite.createIfMissing(file, access);
         found = false;
     }
 

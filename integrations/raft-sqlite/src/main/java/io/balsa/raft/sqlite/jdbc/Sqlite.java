@@ -1,6 +1,10 @@
 package io.balsa.raft.sqlite.jdbc;
 
+import io.balsa.raft.permission.FileAccess;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -41,6 +45,14 @@ public final class Sqlite {
     /** Connects by URI, because the driver would take a question mark in a plain path for the start of options. */
     public static SQLiteConnection connect(Path file) throws SQLException {
         return (SQLiteConnection) new SQLiteConfig().createConnection("jdbc:sqlite:" + file.toUri());
+    }
+
+    /** Creates an empty database. SQLite gives its write-ahead log and its shared memory the same permissions. */
+    public static void createIfMissing(Path file, FileAccess access) throws IOException {
+        if (Files.notExists(file)) { // closing an existing file would release the locks of its connections
+            access.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)
+                    .close();
+        }
     }
 
     public static SQLiteConnection connectInMemory() throws SQLException {

@@ -3,6 +3,7 @@ package io.balsa.raft.storage.file.io;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.balsa.raft.permission.FileAccess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -42,11 +43,15 @@ public final class FileLocks {
 
     private FileLocks() {}
 
-    /** Locks the file, or returns empty if it is in use. An exclusive lock creates a missing file. */
-    public static synchronized Optional<Closeable> tryLock(Path file, Mode mode) throws IOException {
-        if (mode == Mode.EXCLUSIVE && Files.notExists(file)) {
-            FileChannel.open(file, StandardOpenOption.CREATE, WRITE).close();
+    /** Creates a missing lock file. It holds the monitor, because closing the new file would release a lock taken meanwhile. */
+    public static synchronized void createIfMissing(Path file, FileAccess access) throws IOException {
+        if (Files.notExists(file)) {
+            access.open(file, StandardOpenOption.CREATE, WRITE).close();
         }
+    }
+
+    /** Locks the file, or returns empty if it is in use. */
+    public static synchronized Optional<Closeable> tryLock(Path file, Mode mode) throws IOException {
         Object key = keyOf(file);
         if (HELD.containsKey(key)) {
             return Optional.empty();
