@@ -97,7 +97,9 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
          * A {@linkplain RaftNode.Builder#witness witness} has to keep a growing log, cannot bring a replica up to date, or is the group's
          * second witness. The leader also reports a witness beside a single full voter.
          */
-        WITNESS
+        WITNESS,
+        /** A codec has changed a value where it could not refuse it, as below library level 7. The node stays ready. */
+        LOSSY_VALUE
     }
 
     /**

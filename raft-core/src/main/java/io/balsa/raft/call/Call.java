@@ -2,6 +2,7 @@ package io.balsa.raft.call;
 
 import io.balsa.raft.level.LibraryFeature;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,8 @@ public final class Call {
     /** Stands for a level that the call does not have. */
     public static final int NO_LEVEL = 0;
 
+    private static final Consumer<String> UNOBSERVED = loss -> {};
+
     /** The call of a thread that has entered none. */
     public static final Call NONE = of(Kind.OTHER, ValueFormat.STABLE.withLevel(NO_LEVEL), NO_LEVEL);
 
@@ -81,6 +84,7 @@ public final class Call {
     private final boolean forked;
     private final long timeIndex;
     private final @Nullable Runnable onProgress;
+    private final Consumer<String> onLoss;
 
     private Call(
             Kind kind,
@@ -89,7 +93,8 @@ public final class Call {
             int applicationLevel,
             boolean forked,
             long timeIndex,
-            @Nullable Runnable onProgress) {
+            @Nullable Runnable onProgress,
+            Consumer<String> onLoss) {
         this.kind = kind;
         this.entryLevel = entryLevel;
         this.format = format;
@@ -97,12 +102,13 @@ public final class Call {
         this.forked = forked;
         this.timeIndex = timeIndex;
         this.onProgress = onProgress;
+        this.onLoss = onLoss;
     }
 
     /** A call on a state that has this format, and the format's library level. */
     public static Call of(Kind kind, ValueFormat format, int applicationLevel) {
         int entryLevel = kind.followsEntryRules() ? format.libraryLevel() : NO_LEVEL;
-        return new Call(kind, entryLevel, format, applicationLevel, false, 0, null);
+        return new Call(kind, entryLevel, format, applicationLevel, false, 0, null, UNOBSERVED);
     }
 
     /** A command at this library level, with the level's default format and no application level. */
@@ -116,34 +122,39 @@ public final class Call {
     }
 
     public Call withApplicationLevel(int level) {
-        return new Call(kind, entryLevel, format, level, forked, timeIndex, onProgress);
+        return new Call(kind, entryLevel, format, level, forked, timeIndex, onProgress, onLoss);
     }
 
     /** This call on a state whose history {@linkplain #isForked is forked}, or is not. */
     public Call withForked(boolean isForked) {
-        return new Call(kind, entryLevel, format, applicationLevel, isForked, timeIndex, onProgress);
+        return new Call(kind, entryLevel, format, applicationLevel, isForked, timeIndex, onProgress, onLoss);
     }
 
     /** This call with another format and {@link #stateLevel}. The {@link #entryLevel} stays. */
     public Call withFormat(ValueFormat other) {
-        return new Call(kind, entryLevel, other, applicationLevel, forked, timeIndex, onProgress);
+        return new Call(kind, entryLevel, other, applicationLevel, forked, timeIndex, onProgress, onLoss);
     }
 
     /** The call of the time entry at this index, on the same state as this command. */
     public Call atTimeEntry(long index) {
-        return new Call(Kind.TIME, entryLevel, format, applicationLevel, forked, index, onProgress);
+        return new Call(Kind.TIME, entryLevel, format, applicationLevel, forked, index, onProgress, onLoss);
     }
 
     /** A restore within this call. A command or a snapshot that calls {@code restore} itself stays what it is. */
     public Call restoring() {
         return isBesideState()
-                ? new Call(Kind.RESTORE, NO_LEVEL, format, applicationLevel, forked, 0, onProgress)
+                ? new Call(Kind.RESTORE, NO_LEVEL, format, applicationLevel, forked, 0, onProgress, onLoss)
                 : this;
     }
 
     /** This call with an observer of {@link #reportProgress}, which must not throw. */
     public Call reportingTo(Runnable observer) {
-        return new Call(kind, entryLevel, format, applicationLevel, forked, timeIndex, observer);
+        return new Call(kind, entryLevel, format, applicationLevel, forked, timeIndex, observer, onLoss);
+    }
+
+    /** This call with an observer of {@link #onLoss}, which must not throw. */
+    public Call reportingLossTo(Consumer<String> observer) {
+        return new Call(kind, entryLevel, format, applicationLevel, forked, timeIndex, onProgress, observer);
     }
 
     // --- entering ---
@@ -245,6 +256,11 @@ public final class Call {
         if (observer != null) {
             observer.run();
         }
+    }
+
+    /** A codec has changed a value that this call cannot refuse. */
+    public void onLoss(String loss) {
+        onLoss.accept(loss);
     }
 
     // --- what lasts through this thread's nested calls ---

@@ -49,7 +49,9 @@ public enum LibraryFeature {
     /** Replicas compare what their changes write to tables and RocksDB (ADR 230). */
     COMPARED_WRITES(7),
     /** Lock tokens and revisions skip ahead after a restore or a forced membership (ADR 239). */
-    SKIPPED_TOKENS(7);
+    SKIPPED_TOKENS(7),
+    /** A codec refuses a value that it would change, writes half a surrogate pair in WTF-8, and reads a result alike on every thread (ADR 234). */
+    EXACT_VALUES(7);
 
     /** The highest library level that this release supports. */
     public static final int LATEST_LEVEL = 7;

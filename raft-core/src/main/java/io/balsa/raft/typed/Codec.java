@@ -47,8 +47,11 @@ public interface Codec<T> {
     }
 
     /**
-     * Strings as UTF-8. Decoding rejects malformed input, and encoding writes an unpaired surrogate as a question mark. From library level 6,
-     * a table stores its keys without that loss.
+     * Strings as UTF-8. Decoding rejects malformed input.
+     *
+     * <p>UTF-8 cannot express half a surrogate pair, so a caller who encodes one gets an {@link IllegalArgumentException}. A state machine
+     * must not fail at a client's text. From library level 7 it writes such a string in WTF-8, which this codec reads back, and below that
+     * level with a question mark. A table's keys are in WTF-8 from level 6.
      */
     static Codec<String> utf8() {
         return Utf8Codecs.STANDARD;

@@ -2,16 +2,17 @@ package io.balsa.raft.typed;
 
 import io.balsa.raft.runtime.machine.WriteHash;
 import java.util.UUID;
+import java.util.function.Function;
 
 /** Hashes the keys of one table for the comparison of writes. The usual types of key need no encoding. Thread-safe. */
 final class KeyHashes<K> {
 
     private final long table; // by name, because a later build may declare more tables
-    private final Codec<K> keys;
+    private final Function<K, byte[]> encoder;
 
-    KeyHashes(String table, Codec<K> keys) {
+    KeyHashes(String table, Function<K, byte[]> encoder) {
         this.table = WriteHash.of(0, table);
-        this.keys = keys;
+        this.encoder = encoder;
     }
 
     long of(K key) {
@@ -23,7 +24,7 @@ final class KeyHashes<K> {
             return WriteHash.of(WriteHash.of(table, id.getMostSignificantBits()), id.getLeastSignificantBits());
         }
         try {
-            byte[] encoded = keys.encode(key);
+            byte[] encoded = encoder.apply(key);
             return WriteHash.of(table, encoded, encoded.length);
         } catch (RuntimeException reportedBySnapshots) {
             return table; // the comparison must not change a command's outcome

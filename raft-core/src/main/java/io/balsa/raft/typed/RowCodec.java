@@ -3,7 +3,7 @@ package io.balsa.raft.typed;
 import io.balsa.raft.call.Call;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.machine.ChangeScope;
-import io.balsa.raft.table.RowLoss;
+import io.balsa.raft.runtime.machine.ValueLoss;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Objects;
@@ -42,25 +42,41 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
         }
     }
 
-    /** @param mayRefuse whether to throw now for a row that would fail {@link #check} */
-    byte[] row(K key, V value, boolean mayRefuse) {
-        byte[] row;
-        String loss;
-        RowLoss.ask();
-        try {
-            row = unchecked(values.encode(value));
-        } finally {
-            loss = RowLoss.answer();
-        }
-        if (mayRefuse) {
+    /** What {@link #row} does about a row that would fail {@link #check}. */
+    enum Faults {
+        /** Snapshots fail until the row is gone. */
+        FLAGGED,
+        /** A loss that the codec reports is refused. Any other fault is left to the snapshots, which saves a decoding. */
+        LOSS_REFUSED,
+        REFUSED
+    }
+
+    byte[] row(K key, V value, Faults faults) {
+        ValueLoss.Encoded encoded = ValueLoss.encode(ValueLoss.Purpose.ROW, values::encode, value);
+        byte[] row = unchecked(encoded.bytes());
+        if (faults == Faults.REFUSED) {
             check(key, row);
-            if (loss != null) {
-                throw new IllegalArgumentException(describe(key, LOSS) + ": " + escaped(loss));
+        }
+        if (encoded.loss() != null) {
+            String loss = describe(key, LOSS) + ": " + escaped(encoded.loss());
+            if (faults != Faults.FLAGGED) {
+                throw new IllegalArgumentException(loss);
             }
-        } else if (loss != null) {
+            Call.current().onLoss(loss);
             row[valueLength(row)] = INCOMPLETE;
         }
         return row;
+    }
+
+    /** The bytes of a key, whatever its codec loses. */
+    byte[] encodedKey(K key) {
+        return ValueLoss.encode(ValueLoss.Purpose.UNCHECKED, keys::encode, key).bytes();
+    }
+
+    /** The bytes that this build would have stored for a row's value. */
+    byte[] encodedAgain(K key, byte[] row) {
+        return ValueLoss.encode(ValueLoss.Purpose.UNCHECKED, values::encode, value(key, row))
+                .bytes();
     }
 
     /** The row for a value from a snapshot. It is decoded now, so that a build that cannot read it stops at its first node. */
@@ -132,28 +148,40 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
     }
 
     private K copy(K key) {
-        K copy = key(keys.encode(key));
+        K copy = key(encodedKey(key));
         if (copy.compareTo(key) != 0) {
             throw new IllegalArgumentException("it is decoded as " + shown(copy));
         }
         return copy;
     }
 
-    /** Throws {@link IllegalArgumentException} unless a restore can read this row, with all the data that was put. */
-    void check(K key, byte[] row) {
-        if (row[valueLength(row)] == CHECKED) {
-            return;
-        }
+    /** The key as a restored node would hold it. Throws {@link IllegalArgumentException} if that is another key. */
+    K exactCopy(K key) {
         try {
-            copy(key);
+            return copy(key);
         } catch (RuntimeException e) {
             throw refusal(key, "a key that its codec does not give back", e);
         }
+    }
+
+    /** Throws {@link IllegalArgumentException} unless a restore can read this row, with all the data that was put. */
+    void check(K key, byte[] row) {
+        verify(key, row);
+        if (row[valueLength(row)] != CHECKED) { // a write would dirty every row of a snapshot
+            row[valueLength(row)] = CHECKED;
+        }
+    }
+
+    /** Like {@link #check}, but remembers nothing. */
+    void verify(K key, byte[] row) {
+        if (row[valueLength(row)] == CHECKED) {
+            return;
+        }
+        var unused = exactCopy(key);
         value(key, row);
         if (row[valueLength(row)] == INCOMPLETE) {
             throw new IllegalArgumentException(describe(key, LOSS));
         }
-        row[valueLength(row)] = CHECKED;
     }
 
     private IllegalArgumentException refusal(K key, String fault, RuntimeException cause) {

@@ -1,5 +1,6 @@
 package io.balsa.raft.typed;
 
+import io.balsa.raft.runtime.machine.ValueLoss;
 import io.balsa.raft.table.RowTree;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -9,8 +10,12 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The rows of one table in a snapshot or a comparison: their number, then each key and value with its length. */
-record TableRows<K extends Comparable<? super K>, V>(RowCodec<K, V> codec, RowTree<K, byte[]> tree) {
+/**
+ * The rows of one table in a snapshot or a comparison: their number, then each key and value with its length.
+ *
+ * @param isTrial whether they are written at a higher library level than their node's, so that a row's check proves nothing for later
+ */
+record TableRows<K extends Comparable<? super K>, V>(RowCodec<K, V> codec, RowTree<K, byte[]> tree, boolean isTrial) {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateTable.class);
 
@@ -23,9 +28,14 @@ record TableRows<K extends Comparable<? super K>, V>(RowCodec<K, V> codec, RowTr
         out.writeLong(tree.size());
         for (Map.Entry<K, byte[]> row : tree.rows(null, Map::entry)) {
             try {
-                codec.check(row.getKey(), row.getValue());
+                if (isTrial) {
+                    codec.verify(row.getKey(), row.getValue());
+                } else {
+                    codec.check(row.getKey(), row.getValue());
+                }
             } catch (IllegalArgumentException e) {
-                throw new IOException(e.getMessage() + "; correct the codec, or remove the row with a command", e);
+                String fault = e.getMessage() + "; correct the codec, or remove the row with a command";
+                throw new IOException(fault, new ValueLoss.Refusal(fault, e));
             }
             writeBytes(out, codec.keys().encode(row.getKey()));
             int length = RowCodec.valueLength(row.getValue());
@@ -38,8 +48,8 @@ record TableRows<K extends Comparable<? super K>, V>(RowCodec<K, V> codec, RowTr
     void writeCompared(DataOutputStream out) throws IOException {
         out.writeLong(tree.size());
         for (Map.Entry<K, byte[]> row : tree.rows(null, Map::entry)) {
-            writeBytes(out, codec.keys().encode(row.getKey()));
-            writeBytes(out, codec.values().encode(codec.value(row.getKey(), row.getValue())));
+            writeBytes(out, codec.encodedKey(row.getKey()));
+            writeBytes(out, codec.encodedAgain(row.getKey(), row.getValue()));
         }
     }
 

@@ -2,16 +2,21 @@ package io.balsa.raft.typed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.raft.call.Call;
+import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.runtime.machine.RunningStates;
+import io.balsa.raft.runtime.machine.ValueLoss;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.util.Arrays;
 
 /** The codecs of strings. */
 final class Utf8Codecs {
 
-    /** It writes an unpaired surrogate as a question mark. */
-    static final Codec<String> STANDARD = new FunctionCodec<>(
-            text -> text.getBytes(UTF_8), bytes -> decode(bytes, 0, bytes.length), /* isCanonical= */ true);
+    /** UTF-8. What becomes of an unpaired surrogate depends on who encodes it (ADR 234). */
+    static final Codec<String> STANDARD =
+            new FunctionCodec<>(Utf8Codecs::encode, Utf8Codecs::decode, /* isCanonical= */ true);
 
     /** WTF-8, which gives an unpaired surrogate the three bytes of its code point. Any other text has its bytes of UTF-8. */
     static final Codec<String> LOSSLESS =
@@ -19,7 +24,43 @@ final class Utf8Codecs {
 
     private static final byte SURROGATE_LEAD = (byte) 0xED;
 
+    private static final String LOSS = "a string of Codec.utf8 holds half a surrogate pair, which UTF-8 cannot express";
+
     private Utf8Codecs() {}
+
+    private static byte[] encode(String text) {
+        if (nextUnpaired(text, 0) == text.length()) {
+            return text.getBytes(UTF_8);
+        }
+        if (!ValueLoss.isExact()) {
+            Call.current().onLoss(LOSS);
+            return text.getBytes(UTF_8); // with a question mark, as in earlier releases
+        }
+        if (ValueLoss.isForCaller()) {
+            ValueLoss.report(LOSS);
+        }
+        return encodeLosslessly(text);
+    }
+
+    private static String decode(byte[] bytes) {
+        try {
+            return decode(bytes, 0, bytes.length);
+        } catch (IllegalArgumentException malformed) {
+            if (!ValueLoss.isExact()) {
+                throw malformed;
+            }
+            String text = decodeLosslessly(bytes);
+            if (!Arrays.equals(encodeLosslessly(text), bytes)) { // a whole pair as two halves
+                throw malformed;
+            }
+            if (ValueLoss.isForCaller()) {
+                RunningStates.awaitChanges(
+                        level -> !LibraryFeature.EXACT_VALUES.isActiveAt(level),
+                        "below library level 7, half a surrogate pair is decoded");
+            }
+            return text;
+        }
+    }
 
     private static String decode(byte[] bytes, int from, int to) {
         try {
@@ -52,15 +93,15 @@ final class Utf8Codecs {
 
     /** The position of the next unpaired surrogate, or the length of the text. */
     private static int nextUnpaired(String text, int from) {
-        int at = from;
-        while (at < text.length()) {
-            int point = text.codePointAt(at);
-            if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
-                break;
+        for (int at = from; at < text.length(); at++) {
+            if (Character.isSurrogate(text.charAt(at))) {
+                if (Character.isBmpCodePoint(text.codePointAt(at))) {
+                    return at;
+                }
+                at++;
             }
-            at += Character.charCount(point);
         }
-        return at;
+        return text.length();
     }
 
     private static String decodeLosslessly(byte[] bytes) {

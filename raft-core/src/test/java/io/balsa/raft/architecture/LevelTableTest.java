@@ -62,6 +62,7 @@ final class LevelTableTest {
             case SQL_EXACT_GUARDS -> "AUTOINCREMENT";
             case UNDONE_COMMANDS -> "changes no row";
             case TABLE_KEYS -> "unpaired surrogate";
+            case EXACT_VALUES -> "that its codec would change";
             case EMPTY_REFERENCES -> "Optional<JsonNode>";
             case COMPARED_WRITES -> "compare what they write";
             case SKIPPED_TOKENS -> "skip ahead";

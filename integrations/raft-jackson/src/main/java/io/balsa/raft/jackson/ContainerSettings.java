@@ -4,8 +4,12 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,6 +17,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.Spliterator;
 
 /** What a map or collection holds besides its elements. JSON has only the elements, so a copy gets its constructor's settings. */
 final class ContainerSettings {
@@ -33,14 +38,37 @@ final class ContainerSettings {
                 .map(name -> "its field " + name + "; make it a constant, or transient if no command depends on it");
     }
 
+    /** Whether the copy would order its elements by another rule. A list keeps whatever order it was given. */
+    static boolean losesOrder(Object container, Object copy) {
+        if (container instanceof SortedMap || container instanceof SortedSet) {
+            return !(copy instanceof SortedMap
+                    || copy instanceof SortedSet
+                    || copy instanceof EnumMap
+                    || copy instanceof EnumSet
+                    || copy instanceof List);
+        }
+        return container instanceof LinkedHashSet && !(copy instanceof LinkedHashSet || copy instanceof List);
+    }
+
     /** Whether the copy is a plain collection, while the original may limit or order its elements in a way that cannot be read. */
     static boolean losesBehaviour(Object container, Object copy) {
-        String name = container.getClass().getName();
-        boolean wraps = name.startsWith("java.util.Collections$Synchronized")
-                || name.equals("java.util.Collections$SetFromMap");
-        return wraps
+        return hidesOrder(container)
                 || (RoundTrip.isOfJdk(copy.getClass())
-                        && !subclassesOfJdkCollection(container).isEmpty());
+                        && subclassesOfJdkCollection(container).stream()
+                                .flatMap(type -> Arrays.stream(type.getDeclaredMethods()))
+                                .anyMatch(method -> !method.isSynthetic()));
+    }
+
+    /** A wrapper does not show what it wraps, but its spliterator does show whether that has an order. */
+    private static boolean hidesOrder(Object container) {
+        String name = container.getClass().getName();
+        if (container instanceof List
+                || !(name.startsWith("java.util.Collections$Synchronized")
+                        || name.equals("java.util.Collections$SetFromMap"))) {
+            return false;
+        }
+        Collection<?> members = container instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) container;
+        return members.spliterator().hasCharacteristics(Spliterator.ORDERED);
     }
 
     static Optional<Class<?>> comparatorOf(Object container) {

@@ -1,6 +1,7 @@
 package io.balsa.raft.jackson;
 
-import io.balsa.raft.typed.Codec;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -30,8 +31,18 @@ final class JsonText {
 
     /** Throws {@link IllegalArgumentException} if the bytes are not UTF-8. */
     static String of(byte[] bytes) {
-        return unescapeSurrogates(
-                withoutReplacements(bytes).orElseGet(() -> Codec.utf8().decode(bytes)));
+        return unescapeSurrogates(withoutReplacements(bytes).orElseGet(() -> strictly(bytes)));
+    }
+
+    private static String strictly(byte[] bytes) {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("not UTF-8 text", e);
+        }
     }
 
     /** The strict decoder takes three times the memory, and is needed only where this one may have replaced something. */

@@ -16,8 +16,8 @@ import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 
 /**
- * Notices the loss of a timestamp's nanoseconds while the value is written. A command cannot find a loss by decoding a copy, because
- * the application's constructors may have side effects (ADR 95). A canonical mapper writes the nanoseconds instead.
+ * Notices the loss of a timestamp's nanoseconds while the value is written, so that neither a sample nor a missing copy can hide it
+ * (ADR 234). A canonical mapper writes the nanoseconds instead.
  */
 final class Losses extends ValueSerializerModifier {
 
@@ -49,13 +49,13 @@ final class Losses extends ValueSerializerModifier {
     @Override
     public ValueSerializer<?> modifySerializer(
             SerializationConfig config, BeanDescription.Supplier bean, ValueSerializer<?> standard) {
-        return writesDates(bean, standard) ? new DateWriter(standard, Position.VALUE) : standard;
+        return writesDates(bean, standard) ? new DateWriter(standard, Position.VALUE, null) : standard;
     }
 
     @Override
     public ValueSerializer<?> modifyKeySerializer(
             SerializationConfig config, JavaType type, BeanDescription.Supplier bean, ValueSerializer<?> standard) {
-        return writesDates(bean, standard) ? new DateWriter(standard, Position.KEY) : standard;
+        return writesDates(bean, standard) ? new DateWriter(standard, Position.KEY, null) : standard;
     }
 
     private static boolean writesDates(BeanDescription.Supplier bean, ValueSerializer<?> standard) {
@@ -74,11 +74,14 @@ final class Losses extends ValueSerializerModifier {
 
         private final ValueSerializer<Date> standard;
         private final Position position;
+        private final String loss;
 
         @SuppressWarnings("unchecked") // it gets only what Jackson would give it
-        DateWriter(ValueSerializer<?> standard, Position position) {
+        DateWriter(ValueSerializer<?> standard, Position position, @Nullable BeanProperty property) {
             this.standard = (ValueSerializer<Date>) standard;
             this.position = position;
+            loss = (property == null ? "a value" : "a value in " + property.getName())
+                    + " is a java.sql.Timestamp, which keeps only its milliseconds; use an Instant";
         }
 
         @Override
@@ -87,7 +90,8 @@ final class Losses extends ValueSerializerModifier {
                     standard.createContextual(context, property),
                     position == Position.VALUE && hasPattern(context, property)
                             ? Position.VALUE_WITH_PATTERN
-                            : position);
+                            : position,
+                    property);
         }
 
         @Override
@@ -126,9 +130,9 @@ final class Losses extends ValueSerializerModifier {
             return hasNanos(date) && position != Position.VALUE_WITH_PATTERN && Mappers.isCanonical(context);
         }
 
-        private static void check(Date date, SerializationContext context) {
+        private void check(Date date, SerializationContext context) {
             if (hasNanos(date)) {
-                report(context, "a java.sql.Timestamp keeps only its milliseconds; use an Instant");
+                report(context, loss);
             }
         }
 

@@ -1,5 +1,7 @@
 package io.balsa.raft.jackson;
 
+import io.balsa.raft.jackson.SharedObjects.Identity;
+import io.balsa.raft.jackson.SharedObjects.Scope;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,12 +27,13 @@ import tools.jackson.databind.ser.BeanPropertyWriter;
 
 /**
  * The part of a large value that the codec decodes and compares in its place (ADR 95). One pass over the value reduces each large
- * container to a few elements, and to those that hold a class or a comparator that is new at its position.
+ * container to a few elements, and to those that hold a class or a comparator that is new at its position. The pass also finds the
+ * {@link SharedObjects}, which a sample could not show.
  */
 final class Sample {
 
     /** Leaves nothing out. */
-    static final Sample WHOLE = new Sample();
+    static final Sample WHOLE = new Sample(Optional.empty());
 
     /** A container of at most this weight stays whole. An object weighs 1, as do 16 characters or 4 primitives. */
     private static final int LIGHT = 256;
@@ -40,16 +44,22 @@ final class Sample {
     /** Containers that are nested more deeply without an object between them share one position. */
     private static final int MAX_NESTING = 4;
 
+    /** An object can weigh more than its bytes, because empty components are left out. */
+    private static final int MAX_WEIGHT_PER_BYTE = 64;
+
+    private final Optional<String> shared;
     private final IdentityHashMap<Object, Object> standIns = new IdentityHashMap<>();
     private final Set<Object> reduced = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    private Sample() {}
+    private Sample(Optional<String> shared) {
+        this.shared = shared;
+    }
 
     /** @param encodedBytes the size of the whole value, which bounds the pass where objects refer to each other by ids */
     static Sample of(Object value, SerializationContext context, int encodedBytes) {
-        Pass pass = new Pass(context, encodedBytes);
-        pass.visit(value, new Position(0), 0);
-        Sample sample = new Sample();
+        Pass pass = new Pass(context, (long) MAX_WEIGHT_PER_BYTE * encodedBytes);
+        pass.visit(value, new Position("a value", Scope.ALL, 0), 0);
+        Sample sample = new Sample(pass.sharing.first());
         pass.reductions.forEach(reduction -> sample.standIns.put(reduction.whole, reduction.standIn));
         return sample;
     }
@@ -76,32 +86,41 @@ final class Sample {
         return standIns.keySet().stream().anyMatch(type::isInstance);
     }
 
+    /** Describes the first changeable object that the whole value holds twice. */
+    Optional<String> shared() {
+        return shared;
+    }
+
     /** An object that holds a reduced container stands in for itself. */
     private record Reduction(Object whole, Object standIn) {}
 
     /** A property of a class, or the keys or elements of the containers there. */
     private static final class Position {
+        private final String name; // for messages
+        private final Scope scope;
         private final int nesting;
-        private final Set<Object> seen = new HashSet<>(); // nulls and comparators
+        private final Set<Object> seen = new HashSet<>(); // nulls, comparators, and classes with an order to lose
         private final Map<Class<?>, Shape> shapes = new HashMap<>();
         private @Nullable Shape latest;
         private @Nullable Position keys;
         private @Nullable Position elements;
 
-        Position(int nesting) {
+        Position(String name, Scope scope, int nesting) {
+            this.name = name;
+            this.scope = scope;
             this.nesting = nesting;
         }
 
         Position keys() {
             if (keys == null) {
-                keys = new Position(MAX_NESTING);
+                keys = new Position(name, scope, MAX_NESTING);
             }
             return keys;
         }
 
         Position elements() {
             if (elements == null) {
-                elements = nesting == MAX_NESTING ? this : new Position(nesting + 1);
+                elements = nesting == MAX_NESTING ? this : new Position(name, scope, nesting + 1);
             }
             return elements;
         }
@@ -120,13 +139,21 @@ final class Sample {
 
     /** How to visit the instances of a class, each of whose properties has a position. */
     private record Shape(
-            Class<?> type, Kind kind, boolean sorted, List<BeanPropertyWriter> properties, List<Position> positions) {}
+            Class<?> type,
+            Kind kind,
+            boolean sorted,
+            boolean ordered,
+            Identity identity,
+            List<BeanPropertyWriter> properties,
+            List<Position> positions) {}
 
     private static final class Pass {
         private final SerializationContext context;
         private final long maxWeight;
         private final Map<Class<?>, Shape> shapes = new HashMap<>();
         private final List<Reduction> reductions = new ArrayList<>();
+        private final SharedObjects sharing = new SharedObjects();
+        private Scope scope = Scope.ALL;
         private long weight;
         private int discoveries;
         private boolean foundTooDeep;
@@ -145,6 +172,12 @@ final class Sample {
                 return;
             }
             Shape shape = shapeAt(position, value.getClass());
+            if (shape.identity != Identity.NONE && !sharing.add(value, shape.identity, scope, position.name)) {
+                return;
+            }
+            if (shape.ordered && (value instanceof Map<?, ?> map ? map.size() : ((Collection<?>) value).size()) > 1) {
+                discover(position, shape.type);
+            }
             if (shape.sorted) {
                 discover(position, ContainerSettings.comparatorOf(value));
             }
@@ -189,8 +222,16 @@ final class Sample {
                     kind,
                     Stream.of(SortedMap.class, SortedSet.class, PriorityQueue.class)
                             .anyMatch(sorted -> sorted.isAssignableFrom(type)),
+                    Stream.of(SortedMap.class, SortedSet.class, LinkedHashMap.class, LinkedHashSet.class)
+                            .anyMatch(ordered -> ordered.isAssignableFrom(type)),
+                    SharedObjects.identityOf(type, properties, context),
                     properties,
-                    properties.stream().map(property -> new Position(0)).toList());
+                    properties.stream()
+                            .map(property -> new Position(
+                                    "a value in " + type.getSimpleName() + "." + property.getName(),
+                                    SharedObjects.scopeOf(property),
+                                    0))
+                            .toList());
         }
 
         private static Kind kindOf(Class<?> type) {
@@ -224,9 +265,14 @@ final class Sample {
                 return;
             }
             int before = reductions.size();
+            Scope outer = scope;
+            Scope own = value instanceof Record && depth > 1 ? outer.within(Scope.OBJECTS) : outer;
             for (int i = 0; i < shape.properties.size(); i++) {
-                visit(RoundTrip.valueOf(shape.properties.get(i), value), shape.positions.get(i), depth);
+                Position position = shape.positions.get(i);
+                scope = own.within(position.scope);
+                visit(RoundTrip.valueOf(shape.properties.get(i), value), position, depth);
             }
+            scope = outer;
             if (reductions.size() > before) {
                 reductions.add(new Reduction(value, value));
             }

@@ -24,14 +24,16 @@ final class StateCheck {
 
     private final Mappers mappers;
     private final JavaType type;
+    private final Likeness likeness;
     private final Consumer<String> warnings;
     private final Lazy<ObjectMapper> sampling; // built late, because it delays startup
 
     /** @param whole leaves out what the checked bytes leave out */
-    StateCheck(Mappers mappers, ObjectMapper whole, JavaType type, Consumer<String> warnings) {
+    StateCheck(Mappers mappers, ObjectMapper whole, JavaType type, Likeness likeness, Consumer<String> warnings) {
         sampling = new Lazy<>(() -> Mappers.sampling(whole));
         this.mappers = mappers;
         this.type = type;
+        this.likeness = likeness;
         this.warnings = warnings;
     }
 
@@ -39,30 +41,40 @@ final class StateCheck {
      * Describes the first difference, if any.
      *
      * @param decoder throws {@link JacksonException}
+     * @param losses receives instead the differences that earlier releases let into a snapshot
      */
-    Optional<String> difference(Object value, byte[] bytes, Function<byte[], ?> decoder) {
+    Optional<String> difference(Object value, byte[] bytes, Function<byte[], ?> decoder, Consumer<String> losses) {
+        Sample sample = RoundTrip.withContext(mappers.current(), context -> Sample.of(value, context, bytes.length));
+        sample.shared().ifPresent(losses);
         if (bytes.length > MAX_WHOLE_BYTES) {
-            Sample sample =
-                    RoundTrip.withContext(mappers.current(), context -> Sample.of(value, context, bytes.length));
             try {
-                return write(value, sample, bytes.length).flatMap(json -> compare(value, decoder.apply(json), sample));
+                return write(value, sample, bytes.length)
+                        .flatMap(json -> compare(value, decoder.apply(json), sample, losses));
             } catch (RuntimeException e) {
-                if (e instanceof ValueInstantiationException refusal
-                        && sample.hasPartial(refusal.getType().getRawClass())) {
-                    return Optional.empty(); // the constructor needs all elements
+                if (e instanceof RoundTrip.Undecided
+                        || (e instanceof ValueInstantiationException refusal
+                                && sample.hasPartial(refusal.getType().getRawClass()))) {
+                    // A constructor may need all elements.
+                    compareWhole(value, bytes, decoder, losses).ifPresent(losses);
+                    return Optional.empty();
                 }
                 // The sample may lack a part that another refers to, so the whole value decides.
             }
         }
+        return compareWhole(value, bytes, decoder, losses);
+    }
+
+    private Optional<String> compareWhole(
+            Object value, byte[] bytes, Function<byte[], ?> decoder, Consumer<String> losses) {
         try {
-            return compare(value, decoder.apply(bytes), Sample.WHOLE);
+            return compare(value, decoder.apply(bytes), Sample.WHOLE, losses);
         } catch (JacksonException e) {
             return Optional.of("it could not be decoded again: " + KotlinTypes.explain(e));
         }
     }
 
-    private Optional<String> compare(Object value, @Nullable Object copy, Sample sample) {
-        return new RoundTrip.Comparison(mappers.current(), Likeness.STATE, sample, warnings).difference(value, copy);
+    private Optional<String> compare(Object value, @Nullable Object copy, Sample sample, Consumer<String> losses) {
+        return new RoundTrip.Comparison(mappers.current(), likeness, sample, warnings, losses).difference(value, copy);
     }
 
     /** Empty if the sample is large too, as that of one long string is. */

@@ -183,7 +183,10 @@ final class LargeStateTest {
                 .mapToObj(seed -> new UserTypes(seed, seed).next(Sample.class))
                 .toList();
 
-        assertThat(snapshot(JacksonCodec.of(new TypeReference<List<Sample>>() {}), samples))
+        Codec<List<Sample>> codec = JacksonCodec.of(new TypeReference<>() {});
+
+        // Level 7 refuses the generator's linked sets and maps, which come back in another order.
+        assertThat(Scopes.within(Scopes.SNAPSHOT, ValueFormat.at(6), () -> codec.encode(samples)))
                 .hasSizeGreaterThan(StateCheck.MAX_WHOLE_BYTES);
     }
 

@@ -9,21 +9,18 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import io.balsa.raft.call.ValueFormat;
-import io.balsa.raft.jackson.RoundTrip.Likeness;
 import io.balsa.raft.typed.Codec;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,7 +82,7 @@ final class LossyValuesTest {
 
     static class Account {
         long cents;
-        Set<String> tags = new LinkedHashSet<>();
+        Set<String> tags = new HashSet<>();
         transient Object cache = new Object();
 
         @JsonIgnore
@@ -261,38 +258,6 @@ final class LossyValuesTest {
     }
 
     @Test
-    void lostOrderAndIdentityAreWarnedOf() {
-        Account shared = account(1);
-        List<String> warnings = new ArrayList<>();
-
-        Optional<String> difference = comparison(warnings)
-                .difference(
-                        List.of(new TreeMap<>(Map.of("a", 1, "b", 2)), shared, shared),
-                        List.of(new LinkedHashMap<>(Map.of("a", 1, "b", 2)), account(1), account(1)));
-
-        assertThat(difference).isEmpty();
-        assertThat(warnings)
-                .anyMatch(text -> text.contains("its order"))
-                .anyMatch(text -> text.contains("holds twice"));
-    }
-
-    @Test
-    void lostSubclassesAndWrappersAreWarnedOf() {
-        List<String> warnings = new ArrayList<>();
-
-        comparison(warnings)
-                .difference(
-                        List.of(
-                                new Page(),
-                                Collections.synchronizedMap(new Lru()),
-                                Collections.newSetFromMap(new TreeMap<>()),
-                                List.of()),
-                        List.of(new ArrayList<>(), new LinkedHashMap<>(), new HashSet<>(), new ArrayList<>()));
-
-        assertThat(warnings).hasSize(3).allMatch(text -> text.contains("its methods"));
-    }
-
-    @Test
     @SuppressWarnings("NullOptional") // applications do pass null
     void aCommandMayChangeTheClassesOfItsNumbersAndCollections() {
         Put sent = new Put(Map.of("n", 5L), new HashSet<>(Set.of("a")), null);
@@ -337,11 +302,12 @@ final class LossyValuesTest {
 
     @ParameterizedTest
     @MethodSource("lossy")
-    <T> void outsideASnapshotAValueIsEncodedAsItIsInACommand(Case<T> lossy) {
+    <T> void belowLevel7ACommandEncodesItAndAQueryGetsTheSameBytes(Case<T> lossy) {
         Codec<Box<T>> codec = JacksonCodec.of(lossy.type());
         Box<T> value = new Box<>(lossy.content());
 
-        assertThat(codec.encode(value)).isEqualTo(Scopes.within(4, ValueFormat.STABLE, () -> codec.encode(value)));
+        assertThat(Scopes.within(Scopes.OUTSIDE, ValueFormat.at(6), () -> codec.encode(value)))
+                .isEqualTo(Scopes.within(6, ValueFormat.STABLE, () -> codec.encode(value)));
     }
 
     @Test
@@ -361,10 +327,6 @@ final class LossyValuesTest {
                 .isThrownBy(() -> COMMANDS.validate(command))
                 .withMessageContaining("would come back as a java.lang.String");
         assertThat(COMMANDS.decode(command).document()).isEqualTo(List.of(Double.POSITIVE_INFINITY));
-    }
-
-    private static RoundTrip.Comparison comparison(List<String> warnings) {
-        return new RoundTrip.Comparison(Mappers.VALUES.current(), Likeness.STATE, Sample.WHOLE, warnings::add);
     }
 
     private static Account account(long cents, String... tags) {

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.balsa.raft.Levels;
 import io.balsa.raft.call.ValueFormat;
-import io.balsa.raft.table.RowLoss;
+import io.balsa.raft.runtime.machine.ValueLoss;
 import io.balsa.raft.typed.Codec;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -166,7 +166,7 @@ final class NestedRowsPropertyTest {
                 assertThat(lossOf(codec, row))
                         .as("seed %d", seed)
                         .hasValueSatisfying(loss ->
-                                assertThat(loss).containsAnyOf("cannot store Row: a value in root", "\"tricks\""));
+                                assertThat(loss).containsAnyOf("cannot encode Row: a value in root", "\"tricks\""));
             }
         }
     }
@@ -229,16 +229,11 @@ final class NestedRowsPropertyTest {
     }
 
     private static <T> Optional<String> lossOf(Codec<T> codec, T row) {
-        return Scopes.within(Levels.LATEST_LIBRARY, ValueFormat.STABLE, () -> {
-            RowLoss.ask();
-            try {
-                codec.encode(row);
-            } catch (RuntimeException e) {
-                RowLoss.answer();
-                throw e;
-            }
-            return Optional.ofNullable(RowLoss.answer());
-        });
+        return Optional.ofNullable(Scopes.within(
+                        Levels.LATEST_LIBRARY,
+                        ValueFormat.STABLE,
+                        () -> ValueLoss.encode(ValueLoss.Purpose.ROW, codec::encode, row))
+                .loss());
     }
 
     /** The leaves come from a few values, so that members often differ only in an order. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.Levels;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
@@ -37,7 +38,7 @@ final class OnANodeTest {
             byte[] written =
                     leader.propose(new byte[1]).get(30, TimeUnit.SECONDS).result();
 
-            assertThat(leader.levels().orElseThrow().library()).isEqualTo(6);
+            assertThat(leader.levels().orElseThrow().library()).isEqualTo(Levels.LATEST_LIBRARY);
             assertThat(written).asString(UTF_8).isEqualTo(new String(codec.encode(shape), UTF_8));
         }
     }

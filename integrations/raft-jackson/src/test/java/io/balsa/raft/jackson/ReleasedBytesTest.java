@@ -3,6 +3,7 @@ package io.balsa.raft.jackson;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.Levels;
 import io.balsa.raft.call.Call;
 import io.balsa.raft.jackson.UserTypes.Name;
 import io.balsa.raft.jackson.UserTypes.Sample;
@@ -52,6 +53,8 @@ final class ReleasedBytesTest {
     /** Computed with the jars of release 145d76c5. */
     @Test
     void stableValuesHaveTheBytesOfTheThirdRelease() {
+        Call.ofCommand(Levels.LATEST_LIBRARY).enter(); // a caller's linked set would be refused
+
         assertThat(checksum(JacksonCodec.of(Sample.class))).isEqualTo(1593851946L);
     }
 

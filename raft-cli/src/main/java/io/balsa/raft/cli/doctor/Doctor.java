@@ -74,7 +74,9 @@ public final class Doctor {
         /** Servers have been inside one command for a minute, and none has applied it. */
         APPLY_STUCK(18),
         /** Every server works, but a witness must keep a growing log, or only one voter beside it has the state. */
-        WITNESS(35);
+        WITNESS(35),
+        /** Every server works, but a codec has changed a value that it could not refuse. */
+        LOSSY_VALUE(36);
 
         private final int exitCode;
 
@@ -407,6 +409,7 @@ public final class Doctor {
                                 + " 'accept-divergence'"
                                 + (hosts.isEmpty() ? "" : " with --group"))
                 .or(() -> ownProblem("WITNESS", Finding.WITNESS, WitnessFindings.RUNBOOK))
+                .or(() -> ownProblem("LOSSY_VALUE", Finding.LOSSY_VALUE, "see docs/reference/json.md#checks"))
                 .or(this::overload)
                 .or(() -> ownProblem(
                         "VERSIONS_DIFFER", Finding.VERSIONS_DIFFER, "once all members run one build, run 'verify'"))

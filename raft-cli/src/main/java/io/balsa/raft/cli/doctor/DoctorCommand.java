@@ -76,6 +76,7 @@ public final class DoctorCommand extends Subcommand {
             Doctor.Finding.OVERLOADED,
             Doctor.Finding.VERSIONS_DIFFER,
             Doctor.Finding.COMMAND_SKIPPED,
+            Doctor.Finding.LOSSY_VALUE,
             Doctor.Finding.WITNESS);
 
     private static final long FIRST_PAUSE_MILLIS = 100;

@@ -34,7 +34,7 @@ record ServerReport(
 
     /** The problems that do not explain why a server is not ready, and that the doctor diagnoses last. */
     static final Set<String> WHILE_SERVING =
-            Set.of("REPLICAS_DIFFER", "OVERLOADED", "VERSIONS_DIFFER", "COMMAND_SKIPPED", "WITNESS");
+            Set.of("REPLICAS_DIFFER", "OVERLOADED", "VERSIONS_DIFFER", "COMMAND_SKIPPED", "LOSSY_VALUE", "WITNESS");
 
     private static final double NOTABLE_SECONDS = 0.1;
 

@@ -134,6 +134,43 @@ public final class LocalSnapshots {
         }
     }
 
+    /**
+     * Writes a snapshot as it would be written at this library level, and discards it. It takes the place of a real one meanwhile, because a
+     * state machine has one open writer at a time.
+     *
+     * @param outcome gets what the capture or the writer has thrown; cancelling it ends the writer
+     */
+    void tryAt(int libraryLevel, Consumer<Runnable> applyThread, CompletableFuture<Optional<Exception>> outcome) {
+        if (stopped || outcome.isDone()) {
+            return;
+        }
+        if (underWay) {
+            var unused =
+                    awaitIdle().thenRun(() -> applyThread.accept(() -> tryAt(libraryLevel, applyThread, outcome)));
+            return;
+        }
+        Optional<SnapshotWriter> view;
+        try {
+            view = library.application().captureAt(libraryLevel);
+        } catch (RuntimeException e) {
+            outcome.complete(Optional.of(e));
+            return;
+        }
+        if (view.isEmpty()) {
+            outcome.complete(Optional.empty());
+            return;
+        }
+        underWay = true;
+        writer.discard(new SnapshotAgent.Discarded(
+                view.get(),
+                outcome::isDone,
+                failure -> applyThread.accept(() -> {
+                    underWay = false;
+                    outcome.complete(failure);
+                    signalIdle();
+                })));
+    }
+
     private void refuse(CompletableFuture<?> future, ChangeRefusal reason) {
         completer.fail(future, new ChangeRefusedException(reason));
     }

@@ -7,6 +7,7 @@ import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.FileSnapshots;
 import io.balsa.raft.Levels;
 import io.balsa.raft.QueryHandler;
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.SnapshotFiles;
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>restore</td><td>apply</td><td>restore</td><td>the snapshot's state</td><td>open</td></tr>
  *   <tr><td>a read, query, captureView, captureContents, levelTrial</td><td>apply</td><td>query</td><td>state</td><td></td></tr>
  *   <tr><td>a view's query</td><td>query</td><td>query</td><td>the captured state</td><td></td></tr>
- *   <tr><td>snapshot, capture</td><td>apply</td><td>capture</td><td>state</td><td></td></tr>
+ *   <tr><td>snapshot, capture</td><td>apply</td><td>capture</td><td>state; a trial has the new library level</td><td></td></tr>
  *   <tr><td>a snapshot's writer or files</td><td>snapshot</td><td>write</td><td>the captured state</td><td></td></tr>
  *   <tr><td>a database's trial</td><td>snapshot</td><td>level change</td><td>state, at the new levels</td><td></td></tr>
  *   <tr><td>bootstrapped</td><td>apply</td><td>command</td><td>the new library level and its default format; the old application
@@ -104,6 +105,7 @@ public final class Application {
     private final @Nullable FileSnapshots files;
     private final @Nullable QueryHandler queries;
     private final ChangeScope changes = ChangeScope.ofNode();
+    private final ToleratedLoss loss = new ToleratedLoss();
 
     // The frequent calls on the applied state. Used by the apply thread.
     private Call command = Call.NONE;
@@ -128,14 +130,25 @@ public final class Application {
 
     /** Sets the format and the levels of the applied state, and whether its history has a fork. Later calls see them. */
     public void setState(ValueFormat format, int applicationLevel, boolean isForked) {
+        if (LibraryFeature.EXACT_VALUES.isActiveAt(format.libraryLevel())
+                && !LibraryFeature.EXACT_VALUES.isActiveAt(changes.libraryLevel())) {
+            loss.forget();
+        }
         changes.setFormat(format);
-        command = Call.of(Kind.COMMAND, format, applicationLevel).withForked(isForked);
-        query = Call.of(Kind.QUERY, format, applicationLevel);
+        command = Call.of(Kind.COMMAND, format, applicationLevel)
+                .withForked(isForked)
+                .reportingLossTo(loss);
+        query = Call.of(Kind.QUERY, format, applicationLevel).reportingLossTo(loss);
         deadline = timed == null ? Call.NONE : Call.of(Kind.DEADLINE, format, applicationLevel);
     }
 
     private Call onState(Kind kind) {
-        return Call.of(kind, command.format(), command.applicationLevel());
+        return Call.of(kind, command.format(), command.applicationLevel()).reportingLossTo(loss);
+    }
+
+    /** A loss that a codec could not refuse. Called by any thread. */
+    public Optional<RaftHealth.Problem> lossProblem() {
+        return loss.problem(changes.libraryLevel());
     }
 
     public ChangeScope changes() {
@@ -376,13 +389,30 @@ public final class Application {
      * @param isShared whether other groups use the state machine too, so that its snapshot must be empty
      */
     public Optional<SnapshotWriter> capture(boolean isShared) {
-        Call write = onState(Kind.WRITE);
-        Call outer = onState(Kind.CAPTURE).enter();
+        return capture(onState(Kind.CAPTURE), onState(Kind.WRITE), loss.beginSnapshot(), isShared);
+    }
+
+    /** Captures the applied state as it would be captured at this library level, for a snapshot that is not stored. */
+    public Optional<SnapshotWriter> captureAt(int libraryLevel) {
+        ValueFormat format = command.format().withLevel(libraryLevel);
+        return capture(
+                Call.of(Kind.CAPTURE, format, command.applicationLevel()),
+                Call.of(Kind.WRITE, format, command.applicationLevel()),
+                () -> {},
+                /* isShared= */ false);
+    }
+
+    private Optional<SnapshotWriter> capture(Call capture, Call write, Runnable onWritten, boolean isShared) {
+        FileSet.Writing writing = work -> {
+            writeIn(write, work);
+            onWritten.run();
+        };
+        Call outer = capture.enter();
         try {
             Optional<SnapshotWriter> view =
                     files != null && LibraryFeature.FILE_SETS.isActiveAt(write.stateLevel()) && files.capturesFiles()
-                            ? Optional.of(new FileSet(files.capture(), work -> writeIn(write, work)))
-                            : machine.snapshot().map(writer -> new Writer(writer, write));
+                            ? Optional.of(new FileSet(files.capture(), writing))
+                            : machine.snapshot().map(writer -> new Writer(writer, writing));
             return isShared ? view.map(StatelessSnapshot::new) : view;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -392,11 +422,11 @@ public final class Application {
     }
 
     /** Its codecs know that they write a snapshot, so they refuse a value that a restore would change (ADR 95). */
-    private record Writer(SnapshotWriter writer, Call call) implements SnapshotWriter {
+    private record Writer(SnapshotWriter writer, FileSet.Writing writing) implements SnapshotWriter {
 
         @Override
         public void writeTo(OutputStream out) throws IOException {
-            writeIn(call, () -> writer.writeTo(out));
+            writing.run(() -> writer.writeTo(out));
         }
 
         @Override

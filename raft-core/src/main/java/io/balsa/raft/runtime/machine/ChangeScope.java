@@ -62,6 +62,7 @@ public final class ChangeScope {
     /** The node of this scope starts. */
     void start() {
         nodeNumber = NODES_STARTED.incrementAndGet();
+        RunningStates.add(this);
     }
 
     /** The scope whose change this thread is running; null if there is none. */
@@ -235,6 +236,9 @@ public final class ChangeScope {
     /** The node has stopped, so its state machine is an ordinary object again. */
     public void release() {
         released = true;
+        if (nodeNumber != 0) {
+            RunningStates.remove(this);
+        }
         if (isOlder) {
             OlderStates.setListed(this, /* isListed= */ false);
         }

@@ -15,9 +15,11 @@ import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,13 @@ public final class SnapshotAgent extends AbstractAgent {
             LongUnaryOperator trailingEntries,
             Optional<SnapshotSink> backup) {}
 
+    /**
+     * A captured state that is written only to see whether that fails.
+     *
+     * @param whenDone receives the failure on this agent's thread
+     */
+    public record Discarded(SnapshotWriter view, BooleanSupplier isAbandoned, Consumer<Optional<Exception>> whenDone) {}
+
     private final Storage storage;
     private final boolean compress;
     private final Consumer<Input> consensus;
@@ -56,6 +65,7 @@ public final class SnapshotAgent extends AbstractAgent {
     private final SnapshotReceiver receiver;
     private final Probe probe;
     private final Inbox<Capture> captures = new Inbox<>();
+    private final Inbox<Discarded> discards = new Inbox<>();
     private final Inbox<SnapshotExport> newExports = new Inbox<>();
     private Optional<SnapshotExport> export = Optional.empty();
     private volatile @Nullable Runnable trial;
@@ -81,6 +91,12 @@ public final class SnapshotAgent extends AbstractAgent {
     /** Queues a capture. Called by the apply agent, one at a time. */
     public void take(Capture capture) {
         captures.put(capture);
+        afterRequest();
+    }
+
+    /** Queues a capture that is not stored. Called by the apply agent, in place of {@link #take}. */
+    public void discard(Discarded capture) {
+        discards.put(capture);
         afterRequest();
     }
 
@@ -151,6 +167,10 @@ public final class SnapshotAgent extends AbstractAgent {
             if (result.failure.isPresent() && !cancelled) {
                 storage.checkIntact(); // no retry can succeed after a failed sync, so the node stops
             }
+            work++;
+        }
+        for (Discarded capture : discards.takeAll()) {
+            capture.whenDone.accept(writeNowhere(capture));
             work++;
         }
         return work + exportSome();
@@ -233,6 +253,30 @@ public final class SnapshotAgent extends AbstractAgent {
         out.finish();
     }
 
+    private Optional<Exception> writeNowhere(Discarded capture) {
+        try {
+            capture.view.writeTo(new OutputStream() {
+                @Override
+                public void write(int value) throws IOException {
+                    write(new byte[0], 0, 0);
+                }
+
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    checkCancelled();
+                    if (capture.isAbandoned.getAsBoolean()) {
+                        throw new IOException("the trial was abandoned");
+                    }
+                }
+            });
+            return Optional.empty();
+        } catch (IOException | RuntimeException e) {
+            return Optional.of(e);
+        } finally {
+            close(capture.view);
+        }
+    }
+
     /** An exception from the application's writer must not stop the node. */
     private void close(SnapshotWriter view) {
         try {
@@ -261,6 +305,7 @@ public final class SnapshotAgent extends AbstractAgent {
     @Override
     public boolean hasWork() {
         return !captures.isEmpty()
+                || !discards.isEmpty()
                 || !newExports.isEmpty()
                 || export.isPresent()
                 || receiver.hasWork()
@@ -270,7 +315,7 @@ public final class SnapshotAgent extends AbstractAgent {
     /** The previous snapshot is the only estimate of the next one's size. */
     @Override
     public long nextSnapshotBytes() {
-        if (trial != null) {
+        if (trial != null || !discards.isEmpty()) {
             return Long.MAX_VALUE;
         }
         return captures.isEmpty() ? 0 : publisher.newestBytes();
@@ -294,6 +339,7 @@ public final class SnapshotAgent extends AbstractAgent {
             close(capture.view);
             capture.whenDone.accept(new Result(Optional.empty(), Optional.of(new IOException("the node has stopped"))));
         }
+        discards.takeAll().forEach(capture -> close(capture.view));
         newExports.takeAll().forEach(SnapshotExport::stop);
     }
 }

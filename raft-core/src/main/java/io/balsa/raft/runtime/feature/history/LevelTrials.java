@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.feature.history;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.consensus.Pacer;
 import io.balsa.raft.runtime.machine.Application;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,29 @@ public final class LevelTrials {
 
     boolean areNeeded() {
         return application.wantsTrial();
+    }
+
+    /** Whether snapshots that succeed now could fail at these levels. A database's snapshots pass through no codec. */
+    boolean needsSnapshot(Levels active, Levels next) {
+        return LibraryFeature.EXACT_VALUES.isActiveAt(next.library())
+                && !LibraryFeature.EXACT_VALUES.isActiveAt(active.library())
+                && !application.isDatabase()
+                && !application.isWitness();
+    }
+
+    /** Tries a snapshot at this library level, while commands go on (ADR 236). The future gets the snapshot's failure, if any. */
+    CompletableFuture<Optional<Exception>> trySnapshot(int libraryLevel) {
+        CompletableFuture<Optional<Exception>> outcome = new CompletableFuture<>();
+        var unused = outcome.whenComplete((failure, abandoned) -> wake.run());
+        CompletableFuture<Boolean> read = new CompletableFuture<>();
+        var unusedToo = read.exceptionally(outcome::completeExceptionally);
+        LongFunction<Boolean> start = applied -> {
+            apply.trySnapshot(libraryLevel, outcome);
+            return true;
+        };
+        long index = core.commitIndex();
+        apply.reads().readAt(index, new PendingRead<>(start, read, () -> {}, index, false));
+        return outcome;
     }
 
     boolean isOpen() {

@@ -48,6 +48,7 @@ class EarlyFeaturesTest {
             case EMPTY_REFERENCES -> archive("b1935d97/memory-node");
             case COMPARED_WRITES -> Optional.empty(); // it changes only hashes, which WriteComparisonTest pins
             case SKIPPED_TOKENS -> Optional.empty(); // no archive has a token from after a fork; see RestoredTokensTest
+            case EXACT_VALUES -> Optional.empty(); // ExactValuesOnNodesTest pins the outcomes at level 6
             // These decide what a leader may append, what a frame must carry, or the form of a new snapshot.
             case HISTORY_IDS, FILE_SETS, POLICY_PAUSE, PINNED_VALUE_FORMAT, HASH_RESTARTS, TERM_STARTS ->
                 Optional.empty();
