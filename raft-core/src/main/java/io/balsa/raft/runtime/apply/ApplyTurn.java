@@ -9,7 +9,7 @@ final class ApplyTurn {
     /** After this many commands of a turn, the clock is read only once per that many. */
     private static final int STRIDE = 16;
 
-    private final @Nullable Clock clock; // null if the turn never ends
+    private final @Nullable Clock clock; // null if the turn has no time limit
     private long endNanos;
     private int commands;
     private boolean over;
@@ -36,7 +36,11 @@ final class ApplyTurn {
     }
 
     void checkTime() {
-        over = clock != null && clock.nanoTime() - endNanos >= 0;
+        over |= clock != null && clock.nanoTime() - endNanos >= 0;
+    }
+
+    void end() {
+        over = true;
     }
 
     /** False until a command has been applied, so every turn makes progress. */

@@ -129,6 +129,9 @@ final class RunApplier {
                 probe.onApplied(run, index, result);
                 outputs.add(results.isProposedHere(run) ? Results.copyOf(result) : result);
                 turn.afterCommand();
+                if (replicated.application().changes().takeCommitRequest()) {
+                    turn.end();
+                }
                 if (turn.isOver()) {
                     break;
                 }

@@ -44,6 +44,7 @@ public final class ChangeScope {
     private Writes writes = Writes.KEPT;
     private @Nullable Runnable onTrialStep;
     private boolean hasWritten;
+    private boolean isCommitRequested;
     private @Nullable Object outer;
     private @Nullable List<Runnable> undoSteps;
     private @Nullable WriteSet written; // of the running command or change; null while writes are not compared
@@ -315,6 +316,17 @@ public final class ChangeScope {
             undoSteps = new ArrayList<>();
         }
         undoSteps.add(step);
+    }
+
+    /** Asks the node to commit the database's transaction after this command. */
+    public void requestCommit() {
+        isCommitRequested = true;
+    }
+
+    public boolean takeCommitRequest() {
+        boolean isRequested = isCommitRequested;
+        isCommitRequested = false;
+        return isRequested;
     }
 
     /** A table has read or written a row. */
