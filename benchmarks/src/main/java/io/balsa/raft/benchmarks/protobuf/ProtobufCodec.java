@@ -1,5 +1,6 @@
 package io.balsa.raft.benchmarks.protobuf;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -19,6 +20,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Encodes messages deterministically, and refuses to decode what this build's schema does not know. */
 public final class ProtobufCodec<M extends Message> implements Codec<M> {
+
+    // A command may be stored inside a row, so a row must be able to nest deeper than any command.
+    private static final int MAX_COMMAND_DEPTH = 100;
+    private static final int MAX_DEPTH = 150;
 
     private final Parser<M> parser;
     private final Map<Descriptor, FieldDescriptor[]> nestedFields = new ConcurrentHashMap<>();
@@ -40,7 +45,7 @@ public final class ProtobufCodec<M extends Message> implements Codec<M> {
 
     private static <M extends Message> Codec<M> lenient(Parser<M> parser) {
         ProtobufCodec<M> codec = new ProtobufCodec<>(parser);
-        return Codec.of(codec::encode, codec::parse);
+        return Codec.of(codec::encode, bytes -> codec.parse(bytes, MAX_DEPTH));
     }
 
     @Override
@@ -63,14 +68,27 @@ public final class ProtobufCodec<M extends Message> implements Codec<M> {
 
     @Override
     public M decode(byte[] bytes) {
-        M message = parse(bytes);
+        return parseKnown(bytes, MAX_DEPTH);
+    }
+
+    @Override
+    public M validate(byte[] bytes) {
+        return parseKnown(bytes, MAX_COMMAND_DEPTH);
+    }
+
+    private M parseKnown(byte[] bytes, int maxDepth) {
+        M message = parse(bytes, maxDepth);
         requireKnown(message);
         return message;
     }
 
-    private M parse(byte[] bytes) {
+    private M parse(byte[] bytes, int maxDepth) {
+        CodedInputStream in = CodedInputStream.newInstance(bytes);
+        in.setRecursionLimit(maxDepth);
         try {
-            return parser.parseFrom(bytes);
+            M message = parser.parseFrom(in);
+            in.checkLastTagWas(0); // a stray end of a group would hide the remaining bytes
+            return message;
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("not a Protobuf message: " + e.getMessage(), e);
         }

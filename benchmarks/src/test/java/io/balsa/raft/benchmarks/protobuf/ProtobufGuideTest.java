@@ -196,6 +196,30 @@ final class ProtobufGuideTest {
                 .withMessageEndingWith(reason);
     }
 
+    private static Value nested(int documents) {
+        return documents == 0
+                ? Value.newBuilder().setBoolValue(true).build()
+                : Value.newBuilder().setStructValue(mapOf(nested(documents - 1))).build();
+    }
+
+    /** Each document adds three messages: a struct, its map's entry and a value. */
+    @Test
+    @DisplayName("decodes a row that nests deeper than the deepest command")
+    void rowsHaveRoomAroundACommand() {
+        Codec<Value> codec = ProtobufCodec.of(Value.parser());
+
+        assertThat(codec.validate(nested(33).toByteArray())).isEqualTo(nested(33));
+        assertThatIllegalArgumentException().isThrownBy(() -> codec.validate(nested(34).toByteArray()));
+        assertThat(codec.decode(nested(50).toByteArray())).isEqualTo(nested(50));
+    }
+
+    @Test
+    @DisplayName("refuses bytes behind a stray end of a group")
+    void aStrayEndOfAGroupIsRefused() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Shop.PROTOCOL.commands().validate(new byte[] {0x10, 1, 0x4c, 0x10, 2}));
+    }
+
     @Test
     @DisplayName("refuses a query with a new field, whose result would be wrong")
     void newerQueryFails() {
