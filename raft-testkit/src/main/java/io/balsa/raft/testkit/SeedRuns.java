@@ -7,6 +7,7 @@ import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.SeededDecisions;
+import io.balsa.raft.testkit.workload.Application;
 import io.balsa.raft.testkit.workload.CommandWorkload;
 import io.balsa.raft.testkit.workload.OutcomeCounts;
 import io.balsa.raft.testkit.workload.UserFault;
@@ -102,15 +103,28 @@ final class SeedRuns<M extends StateMachine> {
     }
 
     private SeedRun run(long seed, Optional<TextTrace> trace) {
+        return run(seed, simulation.application(), trace);
+    }
+
+    private SeedRun run(long seed, Application<M> application, Optional<TextTrace> trace) {
         Plan plan = simulation.plan(seed);
         CommandWorkload<M> workload = new CommandWorkload<>(
-                simulation.application(), plan.config().maxCommandBytes(), trace.map(text -> text::logNow));
+                application, plan.config().maxCommandBytes(), trace.map(text -> text::logNow));
         ClusterRun run = new ClusterRun(plan, new SeededDecisions(plan), workload, trace.map(text -> text));
         simulation.clientSetup().ifPresent(run::addClients);
-        simulation.application().upgrade().ifPresent(upgrade -> run.addUpgrade(upgrade.oldLevel(), upgrade.newLevel()));
+        application
+                .upgrade()
+                .ifPresentOrElse(
+                        upgrade -> run.addUpgrade(upgrade.oldLevel(), upgrade.newLevel()),
+                        () -> run.startAtLevel(application.level()));
         try {
             RunResult result = run.run();
             Optional<UserFault> closeFailure = workload.closeMachines();
+            if (workload.requiredLevel() > application.level()) {
+                trace.ifPresent(text -> text.logNow(
+                        "seed " + seed, "starts again at application level " + workload.requiredLevel()));
+                return run(seed, application.withLevel(workload.requiredLevel()), trace);
+            }
             return new SeedRun(
                     result.hash() * 31 + workload.hash(),
                     totalsOf(result),

@@ -50,13 +50,16 @@ public record SimulationFailure(
         SUPPLIER,
         /**
          * A function passed to {@link Simulation#commands}, {@link Simulation#queries} or {@link Simulation#state}
-         * threw or returned an invalid value. This kind also covers a command that no level of {@link Simulation#upgradeFrom} lets in.
+         * threw or returned an invalid value. This kind also covers a command that no level of {@link Simulation#upgradeFrom} lets in,
+         * and a run in which the state machine failed every command.
          */
         OPTION,
         /** The library violated an invariant. No state machine should cause this: please report it. */
         LIBRARY,
         /** Code started by {@link Simulation#clients} threw or reported a failure, or one of its checks did not succeed. */
-        CLIENT
+        CLIENT,
+        /** A state violates a rule that was passed to {@link Simulation#invariant}. */
+        INVARIANT
     }
 
     /** Rejects null components. */

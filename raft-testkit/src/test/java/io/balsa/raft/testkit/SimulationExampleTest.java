@@ -56,7 +56,8 @@ class SimulationExampleTest {
                 String account = "abc".substring(random.nextInt(3)).substring(0, 1);
                 return bank -> bank.balance(account);
             })
-            .state(bank -> bank.accounts);
+            .state(bank -> bank.accounts)
+            .invariant(bank -> bank.accounts.values().stream().allMatch(balance -> balance >= 0));
 
     @Test
     @DisplayName("survives cluster faults")

@@ -1,8 +1,10 @@
 package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.Applied;
+import io.balsa.raft.Levels;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.testkit.ClientRun;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
@@ -164,6 +166,11 @@ public final class ClusterRun {
     /** Starts the servers on the workload's old build, and deploys its new build during the faults. */
     public void addUpgrade(int oldLevel, int newLevel) {
         upgrade = Optional.of(new LevelRollout(this, oldLevel, newLevel));
+    }
+
+    /** Gives every server a build that has only this application level. */
+    public void startAtLevel(int level) {
+        servers.forEach(server -> server.install(new SupportedLevels(Levels.LATEST_LIBRARY, level, level)));
     }
 
     /** Restores the settings that the operator changed. */

@@ -213,10 +213,10 @@ final class LivenessPhase {
     /** Checks that the survivors serve writes and reads. */
     private void requireService() {
         OutcomeCounts outcomes = run.workload().ledger().outcomes();
-        long writes = outcomes.of(OutcomeCounts.Kind.ACKNOWLEDGED) + REQUESTS_TO_SERVE;
+        long writes = outcomes.servedCommands() + REQUESTS_TO_SERVE;
         long reads = outcomes.of(OutcomeCounts.Kind.READ) + REQUESTS_TO_SERVE;
         boolean served = run.advanceUntil(
-                () -> outcomes.of(OutcomeCounts.Kind.ACKNOWLEDGED) >= writes
+                () -> outcomes.servedCommands() >= writes
                         && outcomes.of(OutcomeCounts.Kind.READ) >= reads,
                 boundNanos);
         require("L2", served, "the core has a leader but serves no requests");

@@ -137,9 +137,9 @@ final class MinorityChecks {
         }
         OutcomeCounts outcomes = run.workload().ledger().outcomes();
         long committed = run.oracle().committed();
-        long writes = outcomes.of(OutcomeCounts.Kind.ACKNOWLEDGED);
+        long writes = outcomes.servedCommands();
         return run.advanceUntil(
-                () -> run.oracle().committed() > committed && outcomes.of(OutcomeCounts.Kind.ACKNOWLEDGED) > writes,
+                () -> run.oracle().committed() > committed && outcomes.servedCommands() > writes,
                 boundNanos);
     }
 }

@@ -16,6 +16,7 @@ import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.Trait;
+import io.balsa.raft.testkit.workload.CommandWorkload;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Optional;
@@ -47,11 +48,11 @@ final class WitnessRun {
     void start() {
         count(WitnessCounter.RUNS);
         int voters = plan.initialMembership().voters().size();
-        int witnesses = plan.hasMildFaults() || draws.chance(0.8) ? 1 : 2 * draws.nextInt(2);
+        int witnesses = !varies() || plan.hasMildFaults() || draws.chance(0.8) ? 1 : 2 * draws.nextInt(2);
         int first = draws.nextInt(voters);
         for (SimulatedServer server : run.servers()) {
             boolean isVoter = server.number() <= voters;
-            assign(server, isVoter ? (first + server.number()) % voters < witnesses : draws.chance(0.5));
+            assign(server, isVoter ? (first + server.number()) % voters < witnesses : varies() && draws.chance(0.5));
         }
         if (witnesses > 1) {
             count(WitnessCounter.SECOND_WITNESSES_AT_BOOTSTRAP);
@@ -62,6 +63,11 @@ final class WitnessRun {
         }
     }
 
+    /** A user's simulation has exactly one witness. */
+    private boolean varies() {
+        return !(run.workload() instanceof CommandWorkload);
+    }
+
     /** Sets the role of the server's next store. */
     void assign(SimulatedServer server, boolean isWitness) {
         server.runAsWitness(isWitness);
@@ -70,7 +76,7 @@ final class WitnessRun {
 
     /** An operator converts a member by restarting it with an empty directory, and may do so although the group has a witness. */
     private void onWiped(SimulatedServer server) {
-        if (draws.chance(0.35)) {
+        if (varies() && draws.chance(0.35)) {
             count(server.isWitness() ? WitnessCounter.CONVERSIONS_TO_FULL : WitnessCounter.CONVERSIONS_TO_WITNESS);
             assign(server, !server.isWitness());
         }

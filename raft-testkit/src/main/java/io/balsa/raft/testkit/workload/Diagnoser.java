@@ -7,9 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Diagnoses a faulty state machine, and replays the run to find the first affected command. */
 final class Diagnoser<M extends StateMachine> {
+
+    private static final int MIN_FAILED_COMMANDS = 10;
 
     private final Application<M> application;
     private final MachineFactory<M> machines;
@@ -176,6 +179,46 @@ final class Diagnoser<M extends StateMachine> {
         return differenceOfBuilds(appliedCommands.upTo(machine.position()))
                 .orElseGet(() -> UserFault.of(Kind.SNAPSHOT, description))
                 .withCause(failure);
+    }
+
+    /** Checks the user's invariants on a state machine that is at this position. */
+    void requireInvariants(M machine, Position position) {
+        for (int i = 0; i < application.invariants().size(); i++) {
+            Predicate<M> invariant = application.invariants().get(i);
+            boolean holds;
+            try {
+                holds = position.read(() -> invariant.test(machine));
+            } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
+                throw onViolation(i, position, "threw " + e).withCause(e);
+            }
+            if (!holds) {
+                throw onViolation(i, position, "is false");
+            }
+        }
+    }
+
+    private UserFault onViolation(int invariant, Position position, String outcome) {
+        String place = appliedCommands
+                .at(position)
+                .map(entry -> "after " + locationOf(entry))
+                .orElse("before the first command");
+        return at(Kind.INVARIANT, position, "invariant " + (invariant + 1) + " " + outcome + " " + place);
+    }
+
+    /** A run whose commands all fail has tested next to nothing. Faults can cut a run short, so a few failures do not count. */
+    void requireSomeSuccess() {
+        List<AppliedCommands.Entry> commands = appliedCommands.all().stream()
+                .filter(entry -> entry.run().isPresent())
+                .toList();
+        if (commands.size() >= MIN_FAILED_COMMANDS && commands.stream().allMatch(entry -> entry.reply().isFailedCommand())) {
+            AppliedCommands.Entry first = commands.get(0);
+            throw at(
+                    Kind.OPTION,
+                    first,
+                    "the state machine failed all " + commands.size() + " commands, so the run has tested next to nothing;"
+                            + " let .commands(...) draw some that succeed. The first was " + first.describe(application)
+                            + ", which " + first.reply());
+        }
     }
 
     /** Checks that a restored state machine equals one that applied every command, if states are compared. */

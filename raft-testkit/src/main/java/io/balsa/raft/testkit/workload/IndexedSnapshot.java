@@ -7,7 +7,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,28 +23,22 @@ public final class IndexedSnapshot {
         return machine.snapshot().map(captured -> new Writer(captured, List.of(lastIndex)));
     }
 
-    /** Captures a snapshot that begins with its {@link Origin}. It omits the parts that are constant in this run. */
+    /** Captures a snapshot that begins with its {@link Origin}. */
     static Optional<SnapshotWriter> snapshot(Instance<?> instance, Position position) {
-        List<Long> prefix = new ArrayList<>(List.of(position.index()));
-        if (instance.build() != Instance.Build.ONLY) {
-            prefix.addAll(List.of(
-                    (long) position.level(), position.advance(), instance.build() == Instance.Build.OLD ? 0L : 1L));
-        } else if (Deadlines.usesTime(instance.machine())) {
-            prefix.add(position.advance());
-        }
+        List<Long> prefix = List.of(
+                position.index(),
+                (long) position.level(),
+                position.advance(),
+                instance.build() == Instance.Build.OLD ? 0L : 1L);
         return instance.machine().snapshot().map(captured -> new Writer(captured, prefix));
     }
 
     /** Reads the origin of a snapshot that this state machine is about to restore. */
     static Origin readOrigin(Instance<?> instance, InputStream in) throws IOException {
         DataInputStream data = new DataInputStream(in);
-        long index = data.readLong();
-        if (instance.build() == Instance.Build.ONLY) {
-            long advance = Deadlines.usesTime(instance.machine()) ? data.readLong() : 0;
-            return new Origin(new Position(index, /* level= */ 1, advance), Instance.Build.ONLY);
-        }
-        Position position = new Position(index, (int) data.readLong(), data.readLong());
-        return new Origin(position, data.readLong() == 0 ? Instance.Build.OLD : Instance.Build.NEW);
+        Position position = new Position(data.readLong(), (int) data.readLong(), data.readLong());
+        Instance.Build build = data.readLong() == 0 ? Instance.Build.OLD : Instance.Build.NEW;
+        return new Origin(position, instance.build() == Instance.Build.ONLY ? Instance.Build.ONLY : build);
     }
 
     /** Reads the index. The rest of the stream belongs to the state machine. */

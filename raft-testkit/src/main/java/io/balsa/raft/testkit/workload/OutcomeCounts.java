@@ -26,6 +26,8 @@ public final class OutcomeCounts {
         UNKNOWN,
         /** A command was certainly not applied. */
         REFUSED,
+        /** The user's state machine failed a command. It also counts as {@link #REFUSED}. */
+        FAILED,
         /** A read was not served. */
         READ_REFUSED
     }
@@ -42,6 +44,11 @@ public final class OutcomeCounts {
     /** The count for this kind. */
     public long of(Kind kind) {
         return counts[kind.ordinal()];
+    }
+
+    /** The number of commands whose caller has learned what the state machine made of them. */
+    public long servedCommands() {
+        return of(Kind.ACKNOWLEDGED) + of(Kind.FAILED);
     }
 
     /** The number of operations that were executed. */

@@ -140,6 +140,10 @@ final class Reply {
         return failure.isEmpty();
     }
 
+    boolean isFailedCommand() {
+        return hasResult() && cause instanceof CommandFailedException;
+    }
+
     /** The array that the state machine returned; empty if there is no result. */
     byte[] result() {
         return result;
