@@ -196,29 +196,28 @@ Vote(i, request) ==
         /\ Write(i, [n EXCEPT !.vote = request[1]])
 
 \* A vote from a more up-to-date log was meant for a store that the candidate has lost.
-IsElected(i, m) ==
-    LET n == node[i]
-        votes == {v \in sent[n.term].votes : AsUpToDate(Last(n.log), v[3])}
-    IN  n.role = "candidate" /\ IsQuorum(Supporters(votes, i), m)
+Electors(i) == Supporters({v \in sent[node[i].term].votes : AsUpToDate(Last(node[i].log), v[3])}, i)
+IsElected(i, m) == node[i].role = "candidate" /\ IsQuorum(Electors(i), m)
 
 Lead(i, noOp) == Write(i, [node[i] EXCEPT !.role = "leader", !.log = Append(@, noOp)])
 
 Win(i) == node[i].log # <<>> /\ IsElected(i, Membership(node[i])) /\ Lead(i, Command(node[i]))
 
-\* A first leader names itself and the stores that it has heard from. Each store was empty once, and messages can be late, so these are any
-\* stores that have existed. A leader of an earlier release names none.
+\* A first leader names itself and stores that it has heard from. Each store was empty once, and messages can be late, so these are any
+\* stores that have existed. A leader of an earlier release may leave seats empty, or name no store at all.
 MayName(i, m) ==
     /\ m.old = {} /\ Ids(m.voters) = InitialVoters /\ Cardinality(m.voters) = Cardinality(InitialVoters)
     /\ \A v \in m.voters : v[2] <= node[v[1]].store
     /\ Self(i) \in m.voters \/ (m = Initial /\ ~IsMarked(Self(i)))
 
-Bootstrap(i, m) ==
+\* Releases up to 8 needed only a majority. This release takes no such step, but runs the logs that they have begun.
+BootstrapByMajority(i, m) ==
     LET n == node[i]
     IN  /\ n.log = <<>> /\ IsElected(i, Initial) /\ MayName(i, m) = TRUE
         /\ Lead(i, [history |-> <<Self(i), n.term>>] @@ Change(n, m))
 
-\* The operator may command this at any time, on any initial voter. All initial voters have replied, and only those stores' votes count.
-BootstrapExplicitly(i, m) == EmptySeats(m) = {} /\ IsElected(i, m) /\ Bootstrap(i, m)
+\* Every initial voter has voted, and the first entry names the stores that did. A timer or an operator may have started the election.
+Bootstrap(i, m) == m.voters \subseteq Electors(i) /\ BootstrapByMajority(i, m)
 
 -----------------------------------------------------------------------------
 (* Replication. The argument "leader" is one of Leaders(t), for the server's current term t. *)
@@ -372,7 +371,7 @@ Next == \E i \in Server :
     \/ Sync(i) \/ StepDown(i) \/ RequestPreVote(i) \/ WinPreVote(i) \/ Campaign(i) \/ Win(i)
     \/ Read(i) \/ Crash(i) \/ Wipe(i) \/ BeginRepair(i) \/ FinishRepair(i)
     \/ \E j \in Server : ConfirmSeat(i, j)
-    \/ \E m \in [voters : SUBSET (Server \X Nat), old : SUBSET (Server \X Nat)] : Bootstrap(i, m) \/ BootstrapExplicitly(i, m) \/ Reconfigure(i, m)
+    \/ \E m \in [voters : SUBSET (Server \X Nat), old : SUBSET (Server \X Nat)] : Bootstrap(i, m) \/ BootstrapByMajority(i, m) \/ Reconfigure(i, m)
     \/ \E t \in 0..MaxTerm, j, k \in Nat, position \in Nat \X Nat, candidate \in Server :
         \/ AdoptTerm(i, t) \/ GrantPreVote(i, t, <<candidate, position>>) \/ Vote(i, <<candidate, position>>)
         \/ Propose(i, k) \/ Commit(i, k) \/ InstallSnapshot(i, k) \/ RecallCommit(i, k)
@@ -385,8 +384,8 @@ Next == \E i \in Server :
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
-(* The window. Any store counts in an empty seat, so the properties assume that the server in such a seat loses no disk too early.
-   The explicit bootstrap leaves no empty seat, and so meets both assumptions whenever disks are lost. *)
+(* The window that an earlier release can leave. Any store counts in an empty seat, so after BootstrapByMajority the properties assume
+   that the server in such a seat loses no disk too early. After Bootstrap they assume nothing. *)
 
 HasFilledSeat(log, i) == ProvesHistory(log) /\ i \notin EmptySeats(MembershipAt(log, Len(log)))
 
@@ -398,7 +397,7 @@ WindowIsClosed(i) ==
             mayCampaign == Self(j) \in All(m) \/ (j \in EmptySeats(m) /\ (~IsMarked(Self(j)) \/ (j # i /\ node[j].confirmation # <<>>)))
         IN  i \in EmptySeats(m) /\ mayCampaign => HasFilledSeat(disk[j].log, i)
 
-\* Assumed of every Bootstrap(i, m): no vote that a lost store of an empty seat cast for a later term is still on its way.
+\* Assumed of every BootstrapByMajority(i, m): no vote that a lost store of an empty seat cast for a later term is still on its way.
 NoEarlierVoteIsInFlight(i, m) ==
     \A t \in node[i].term + 1..MaxTerm : \A v \in sent[t].votes : v[1][1] \in EmptySeats(m) /\ node[v[2]].term < t => v[1] = Self(v[1][1])
 
@@ -428,7 +427,10 @@ KeepsCommitted(i) ==
     IN  \A k \in 1..Len(log) : ~IsNoOp(log, k) /\ Has(Committed(log), log, k) => Has(disk'[i].log, log, k)
 CopiesSurvive == [][\A i \in Server : node'[i].store = node[i].store => KeepsCommitted(i)]_vars
 
-\* A second history needs a quorum of empty stores. Without one, the properties above hold across all logs, as they do in Raft.
+\* This holds while one initial voter keeps the first committed entry.
+OneCommittedHistory == Cardinality(DOMAIN committed) <= 1
+
+\* A second history needs empty stores. Without them, the properties above hold across all logs, as they do in Raft.
 OneHistory ==
     /\ \A t \in 0..MaxTerm : Cardinality(DOMAIN led[t]) <= 1
     /\ ForLaterLeaders(LAMBDA a, b : a.commit > 0 => SameHistory(a.log, b.log))

@@ -26,7 +26,10 @@ Established ==
         /\ sent = [t \in 0..MaxTerm |-> NoMessages]
         /\ committed = History(log) :> log
 
-Start == faults = 0 /\ turn = None /\ IF Features \cap {"automatic", "explicit", "earlier release"} = {} THEN Established ELSE Init
+\* Release 8 names the stores of at least a majority in its first entry, and releases 1 to 3 name none.
+StartsByMajority == Features \cap {"release 8", "earlier release"} # {}
+
+Start == faults = 0 /\ turn = None /\ IF "bootstrap" \in Features \/ StartsByMajority THEN Init ELSE Established
 
 \* A model without slow servers replaces Write by this, which halves its states.
 WriteAndSync(i, n) == \E next \in {n} : Become(i, next) /\ Persist(i, Pending(next)) /\ UNCHANGED <<queue, snapshot>>
@@ -47,9 +50,9 @@ FirstMemberships ==
 
 StartHistory(i) ==
     /\ node[i].role = "candidate" /\ node[i].log = <<>>
-    /\ IF "explicit" \in Features THEN \E m \in FirstMemberships : BootstrapExplicitly(i, m)
-       ELSE \E m \in {Initial} \cup (IF IsMarked(Self(i)) \/ "automatic" \in Features THEN FirstMemberships ELSE {}) :
-            NoEarlierVoteIsInFlight(i, m) = TRUE /\ Bootstrap(i, m)
+    /\ IF ~StartsByMajority THEN \E m \in FirstMemberships : Bootstrap(i, m)
+       ELSE \E m \in {Initial} \cup (IF IsMarked(Self(i)) \/ "release 8" \in Features THEN FirstMemberships ELSE {}) :
+            NoEarlierVoteIsInFlight(i, m) = TRUE /\ BootstrapByMajority(i, m)
 
 Follow(i, leader) ==
     LET n == node[i]
@@ -85,7 +88,7 @@ Adopt(i) == \E t \in node[i].term + 1..MaxTerm : ~(InRole("candidate", t) = {} /
 
 Fault(i) ==
     \/ "crashes" \in Features /\ Crash(i)
-    \/ "wipes" \in Features /\ disk[i] # EmptyDisk /\ WindowIsClosed(i) = TRUE /\ Wipe(i)
+    \/ "wipes" \in Features /\ disk[i] # EmptyDisk /\ (StartsByMajority => WindowIsClosed(i)) = TRUE /\ Wipe(i)
     \/ "corruption" \in Features /\
         \E k \in 1..Len(disk[i].log), target \in {Last(disk[i].log), <<disk[i].term, Unknown>>} :
             Corrupt(i, 0, Prefix(disk[i].log, k - 1), target)

@@ -132,7 +132,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: An initial voter has not taken part since the bootstrap; start or remove it.
-          runbook: docs/operating/bootstrap.md#automatic-bootstrap
+          runbook: docs/operating/old-data.md#bootstraps-of-older-releases
       - alert: RaftCannotVote
         expr: raft:problem{kind="cannot_vote"}
         for: 5m

@@ -58,7 +58,10 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         STORE_CORRUPT,
         /** The {@link TimedStateMachine} has a deadline that cannot pass until library level 3 is activated. */
         TIME_INACTIVE,
-        /** A self-managed node with no entries, or only the first ones, waits for initial members to say what data they have. */
+        /**
+         * The first election of a new cluster, or after a forced membership, waits for the voters that the sentence names. A
+         * self-managed node with no entries, or only the first ones, also waits for initial members to say what data they have.
+         */
         AWAITS_MEMBERS,
         /** The {@link MembershipPolicy} is going to change the membership, or lacks what it needs to. Reported by the leader. */
         POLICY_PENDING,
@@ -69,8 +72,8 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         /** The node is empty, and waits for a leader or for {@link MembershipAdmin#bootstrap}. */
         AWAITS_BOOTSTRAP,
         /**
-         * The node's log does not name the store of some voter, which has not run since the bootstrap. Until it does, the node
-         * could not tell that the voter has lost a disk. A leader also reports silent voters that have such a log.
+         * Release 8 or earlier started the cluster without some voter, which has not run since. Until it does, the node's log does not
+         * name that voter's store, and could not tell that the voter has lost a disk.
          */
         BOOTSTRAP_INCOMPLETE,
         /** A background task has failed repeatedly, such as taking snapshots, renewing certificates or writing the event log. */

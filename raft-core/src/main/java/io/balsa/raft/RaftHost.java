@@ -62,6 +62,7 @@ public interface RaftHost extends AutoCloseable {
 
     /**
      * Bootstraps a group. Call it once on each initial member, with the same membership. Never reuse an id for another group.
+     * The group elects its first leader once every voter has been created, so leave out a host that is down, and add it later.
      *
      * <p>To create many groups, make all the calls before waiting for any. Queued creations share their syncs.
      *

@@ -84,15 +84,14 @@ class BootstrapCommandTest {
     }
 
     @Test
-    @DisplayName("warns if a voter is removed while an automatic bootstrap is incomplete")
-    void removalInTheWindow() throws IOException {
+    @DisplayName("'doctor' names the voter that an automatic bootstrap waits for")
+    void missingVoter() throws IOException {
         for (long id = 1; id <= 2; id++) {
             cluster.start(id, 1, 2, 3);
             named.add(id);
         }
-        cluster.increment();
 
-        assertThat(admin(0, "remove", 3)).contains("delete any data of node 3");
+        awaitDoctor(26, "it waits for node 3.");
     }
 
     @Test

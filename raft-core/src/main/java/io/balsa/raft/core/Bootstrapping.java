@@ -7,7 +7,7 @@ import java.util.SortedMap;
 /**
  * How a server takes part in the start of a log (ADR 25).
  *
- * @param marked see {@link io.balsa.raft.identity.StoreOrigin#marked}
+ * @param marked see {@link io.balsa.raft.identity.StoreOrigin#marked}. With an empty log, a marked server needs every voter's vote
  * @param automatic whether the server campaigns by itself while its log is empty
  * @param firstEntry what the server appends first if it leads with an empty log, until {@link Input.FirstEntryChosen}
  */

@@ -10,11 +10,12 @@ import java.util.Optional;
 /** The base of both campaigning roles. It counts votes, and steps down when it hears from a leader of its term. */
 abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
 
-    private final Ballot ballot = new Ballot();
+    private final Ballot ballot;
     private long deadlineNanos;
 
     Campaigner(RaftCore core) {
         super(core);
+        ballot = new Ballot(core.needsEveryVoter());
         core.candidacy().onCampaign();
         deadlineNanos = core.candidacy().drawDeadline();
     }
@@ -61,8 +62,16 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
         ballot.count(voter, /* granted= */ false);
     }
 
+    /** Whether this election {@linkplain Candidacy#needsEveryVoter needs every voter}. */
+    boolean isUnanimous() {
+        return ballot.isUnanimous();
+    }
+
     void count(NodeId voter, boolean granted) {
         ballot.count(voter, granted);
+        if (isUnanimous()) {
+            core.candidacy().onReply(voter);
+        }
         if (ballot.isWon(log.membership())) {
             onWon();
         } else if (ballot.isLost(log.membership())) {

@@ -5,6 +5,8 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** The role that requests votes in its own term (section 3.4). */
 final class Candidate extends Campaigner {
@@ -12,6 +14,7 @@ final class Candidate extends Campaigner {
     private final RequestVote.Cause cause;
     private final long ownVoteReadyNumber; // the Ready that persists the candidate's own vote
     private final VoteWait wait;
+    private final Map<NodeId, Long> voterStores = new TreeMap<>(); // only in a unanimous election
     private boolean ownVoteDurable;
 
     Candidate(RaftCore core, RequestVote.Cause cause) {
@@ -76,6 +79,9 @@ final class Candidate extends Campaigner {
         if (core.candidacy().provesVoterRemoval(reply.removedAt())) {
             core.candidacy().onRemoved();
         } else if (core.seats().counts(reply)) {
+            if (reply.granted() && isUnanimous()) {
+                voterStores.put(reply.from(), reply.storeId());
+            }
             count(reply.from(), reply.granted());
         }
     }
@@ -88,7 +94,7 @@ final class Candidate extends Campaigner {
     @Override
     void onWon() {
         core.candidacy().onElected();
-        core.become(new Leader(core));
+        core.become(new Leader(core, voterStores));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -14,22 +15,24 @@ import java.util.TreeSet;
  * is in progress.
  *
  * <p>A voter whose store the log does not name is an <em>empty seat</em>. Any store counts for it, so a leader fills the
- * seat as soon as the voter replies.
+ * seat as soon as the voter replies. After a forced membership, the votes show every store, and one entry fills all seats.
  */
 final class StoreTracker {
 
     private final RaftCore core;
     private final RaftLog log;
     private final Leader leader;
+    private final Map<NodeId, Long> voterStores;
     private final long electedNanos;
     private boolean mayHaveEmptySeats; // once false, stays false: no membership change adds an empty seat
 
-    StoreTracker(RaftCore core, Leader leader) {
+    StoreTracker(RaftCore core, Leader leader, Map<NodeId, Long> voterStores) {
+        this.voterStores = voterStores;
         this.core = core;
         this.log = core.log();
         this.leader = leader;
         this.electedNanos = core.nowNanos();
-        mayHaveEmptySeats = core.isMarked();
+        mayHaveEmptySeats = core.isMarked() || !voterStores.isEmpty();
     }
 
     /** The first membership entry repeats the stores that the first entry names, for the members that still vote. */
@@ -95,7 +98,8 @@ final class StoreTracker {
             return core.storeId();
         }
         Progress follower = leader.follower(id);
-        return follower == null ? 0 : follower.storeId();
+        long replied = follower == null ? 0 : follower.storeId();
+        return replied == 0 && log.storeOf(id) == 0 ? voterStores.getOrDefault(id, 0L) : replied;
     }
 
     /** The next membership to append, if any: a demotion, a promotion or newly learned store ids, in that order. */

@@ -94,12 +94,12 @@ public final class Seats {
     }
 
     /**
-     * The late-starter rule, which keeps a cluster without any wipe available. Nodes 1 and 3 bootstrap, node 2 starts late and gets further
+     * The late-starter rule, which keeps a cluster without any wipe available. Nodes 1 and 3 bootstrap under release 8, node 2 starts late and gets further
      * than node 3, and node 1 stops before it names the store of node 2. Only node 2 can win now, so node 3 may confirm its seat.
      *
      * <p>A confirmation counts only from a store that this log names, because any other store may be a partial copy too. A voter whose log is
      * ahead of this log must lead instead. Node 3 confirms wrongly if it has missed the entry that names a lost store of node 2. That is the
-     * automatic bootstrap's <em>window</em>, which no rule can close.
+     * <em>window</em> that such a bootstrap has left, which no rule can close afterwards.
      */
     private boolean isValid(Confirmation received) {
         long named = server.storeInSeat(received.voter());

@@ -109,7 +109,8 @@ final class StateAssembly {
                 probes,
                 new HistoryGate(core, groupLog, rules, links, stamper, probes, health),
                 new BootstrapGuard(core, groupLog, rules, firstEntries, probes, clock),
-                new BootstrapHealth(core, rules, groupLog, nodeLog, timeoutNanos, clock.nanoTime()));
+                new BootstrapHealth(
+                        core, rules, parts.options().selfManaged().isPresent(), nodeLog, timeoutNanos, clock.nanoTime()));
     }
 
     private GroupLog groupLog(StoredState stored, long evidence) {

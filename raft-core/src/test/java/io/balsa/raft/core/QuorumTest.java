@@ -116,7 +116,7 @@ class QuorumTest {
     @DisplayName("counts each voter's vote once, and no learner's")
     void countsEachVoterOnce() {
         Membership membership = Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L));
-        Ballot ballot = new Ballot();
+        Ballot ballot = new Ballot(/* unanimous= */ false);
 
         ballot.count(NodeId.of(2), /* granted= */ true);
         ballot.count(NodeId.of(2), /* granted= */ true);

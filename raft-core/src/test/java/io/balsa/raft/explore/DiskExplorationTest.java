@@ -17,6 +17,7 @@ import static io.balsa.raft.explore.DiskScope.Option.LATE_ENTRIES;
 import static io.balsa.raft.explore.DiskScope.Option.LATE_VOTES;
 import static io.balsa.raft.explore.DiskScope.Option.LEVEL_ONE;
 import static io.balsa.raft.explore.DiskScope.Option.LOST_FIRST_ENTRY;
+import static io.balsa.raft.explore.DiskScope.Option.MAJORITY;
 import static io.balsa.raft.explore.DiskScope.Option.OPEN_WINDOW;
 import static io.balsa.raft.explore.DiskScope.Option.SELF_MANAGED;
 import static io.balsa.raft.explore.DiskScope.Option.UNMARKED;
@@ -45,6 +46,13 @@ class DiskExplorationTest {
 
     @Tag("long")
     @Test
+    @DisplayName("finds no loss and no second history if a disk is lost at any time of an automatic bootstrap")
+    void automaticBootstrapLosesNothing() {
+        assertThat(assertSafe(DiskScope.of(2, 2, 1, 0))).contains(COMMAND_THEN_ALL_WIPES, SECOND_LEADER);
+    }
+
+    @Tag("long")
+    @Test
     @DisplayName("finds no loss after an explicit bootstrap")
     void explicitBootstrapLosesNothing() {
         assertSafeAndEventful(DiskScope.of(2, 2, 2, 0, EXPLICIT));
@@ -58,11 +66,13 @@ class DiskExplorationTest {
                 reaching(DiskScope.of(2, 2, 2, 1, EXPLICIT, LEVEL_ONE)),
                 reaching(DiskScope.of(2, 2, 2, 0, EXPLICIT, LATE_VOTES), VOTE_FOR_LOST_STORE),
                 reaching(DiskScope.of(2, 2, 1, 0, EXPLICIT, LATE_ENTRIES)),
-                reaching(DiskScope.of(2, 2, 2, 0), LATE_STARTER_LEADS),
-                reaching(DiskScope.of(2, 3, 2, 0, ENDS_AT_VICTORY), LATE_STARTER_LEADS, PROMOTED_STORE),
-                reaching(DiskScope.of(2, 2, 2, 1, ENDS_AT_VICTORY), LATE_STARTER_LEADS),
+                reaching(DiskScope.of(2, 3, 2, 0), PROMOTED_STORE),
+                reaching(DiskScope.of(2, 2, 2, 0, LATE_VOTES), VOTE_FOR_LOST_STORE),
+                reaching(DiskScope.of(2, 2, 2, 0, MAJORITY), LATE_STARTER_LEADS),
+                reaching(DiskScope.of(2, 3, 2, 0, MAJORITY, ENDS_AT_VICTORY), LATE_STARTER_LEADS, PROMOTED_STORE),
+                reaching(DiskScope.of(2, 2, 2, 1, MAJORITY, ENDS_AT_VICTORY), LATE_STARTER_LEADS),
                 reaching(
-                        DiskScope.of(2, 2, 2, 0, LATE_VOTES, ENDS_AT_VICTORY),
+                        DiskScope.of(2, 2, 2, 0, MAJORITY, LATE_VOTES, ENDS_AT_VICTORY),
                         VOTE_FOR_LOST_STORE,
                         CONFIRMATION_FOR_LOST_STORE),
                 reaching(DiskScope.of(2, 2, 2, 0, SELF_MANAGED, ENDS_AT_VICTORY)));
@@ -75,7 +85,7 @@ class DiskExplorationTest {
     @Tag("soak")
     @ParameterizedTest(name = "{0}")
     @MethodSource("scopes")
-    @DisplayName("finds no loss outside the documented windows")
+    @DisplayName("finds no loss outside the windows of earlier releases")
     void losesNothingOutsideTheWindows(DiskScope scope, List<Milestone> milestones) {
         assertThat(milestones).isSubsetOf(assertSafeAndEventful(scope));
     }
@@ -112,9 +122,9 @@ class DiskExplorationTest {
 
     @Tag("soak")
     @Test
-    @DisplayName("finds a loss if a voter that missed an automatic bootstrap is wiped")
-    void findsTheAutomaticWindow() {
-        assertLosesTheCommand(DiskScope.of(2, 3, 1, 0, OPEN_WINDOW));
+    @DisplayName("finds a loss if a voter that missed a bootstrap by release 8 is wiped")
+    void findsTheWindowOfRelease8() {
+        assertLosesTheCommand(DiskScope.of(2, 3, 1, 0, MAJORITY, OPEN_WINDOW));
     }
 
     @Tag("soak")
@@ -137,7 +147,7 @@ class DiskExplorationTest {
     void mergesAreSound() {
         for (DiskScope scope : List.of(
                 DiskScope.of(2, 2, 2, 0, EXPLICIT),
-                DiskScope.of(2, 2, 1, 1),
+                DiskScope.of(2, 2, 1, 1, MAJORITY),
                 DiskScope.of(1, 2, 2, 0, SELF_MANAGED),
                 DiskScope.of(2, 2, 1, 0, EARLIER_ENTRY, ENDS_AT_VICTORY))) {
             DiskExplorer explorer = new DiskExplorer(scope);

@@ -6,7 +6,6 @@ import io.balsa.raft.explore.DiskGraph.Vertex;
 import io.balsa.raft.explore.DiskNode.Held;
 import io.balsa.raft.explore.DiskNode.Packet;
 import io.balsa.raft.explore.DiskNode.View;
-import io.balsa.raft.explore.DiskScope.Option;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.storage.EntryKind;
 import java.util.ArrayList;
@@ -54,9 +53,7 @@ record DiskLedger(List<Commit> commits, List<Window> closed, long hash) {
             if (one.leads() && other.leads() && one.term() == other.term() && one.store() != other.store()) {
                 throw new Violation("S1: a second leader beside " + other);
             }
-        } else if ((scope.has(Option.EXPLICIT) || scope.has(Option.SELF_MANAGED))
-                && one.established()
-                && other.established()) {
+        } else if (!scope.startsByMajority() && one.established() && other.established()) {
             throw new Violation("H3: a second history is committed beside " + other);
         }
     }

@@ -30,6 +30,8 @@ import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
+import io.balsa.raft.message.PreVote;
+import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.agent.StoreMark;
 import io.balsa.raft.runtime.consensus.Stamp;
@@ -55,6 +57,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * One process of a voter: the real core and identity rules, assembled as in {@code StateAssembly}. Each event runs to its end, including
@@ -188,6 +191,7 @@ final class DiskNode {
     private final Wire wire = new Wire();
     private final SortedMap<NodeId, Stamp> surveyed = new TreeMap<>();
     private final List<Supplier<Packet>> sent = new ArrayList<>(); // lazy, because a replay discards them
+    private final boolean startsByMajority;
     private StoreOrigin origin;
     private long nowNanos;
     private long arrivals;
@@ -202,6 +206,7 @@ final class DiskNode {
         this.self = self;
         this.storage = storage;
         boolean isFirst = newStoreId == 1000 * self.value();
+        startsByMajority = isFirst && scope.startsByMajority();
         boolean explicit = scope.has(Option.EXPLICIT);
         StoredState disk = storage.open(new NodeIdentity("test", self, newStoreId), INITIAL);
         origin = StoreMark.read(disk).atStart(disk, !(isFirst && scope.startsUnmarked(self)));
@@ -250,8 +255,8 @@ final class DiskNode {
             case TIME_OUT -> !leads && !core.isUnderRepair() && core.seats().mayCampaign(!scope.has(Option.EXPLICIT));
             case BOOTSTRAP -> scope.has(Option.EXPLICIT) && core.lastIndex() == 0;
             case GREET -> scope.has(Option.SELF_MANAGED) && (survey.isActive() || survey.lacksStoreIds());
-            case PROBE -> !leads && (core.seats().isUnconfirmed() || allows(Action.STOP_WAITING));
-            case STOP_WAITING -> !rules.election().awaited().isEmpty();
+            case PROBE -> !leads && (core.seats().isUnconfirmed() || !rules.election().awaited().isEmpty());
+            case STOP_WAITING -> startsByMajority && !rules.election().awaited().isEmpty();
             case HEARTBEAT -> leads;
             case PROPOSE -> leads && log.isEstablished();
             case RESTART, WIPE -> true;
@@ -275,7 +280,7 @@ final class DiskNode {
         } else {
             act((Action) stimulus);
         }
-        gate.afterMessages(stimulus == Action.STOP_WAITING ? 10 * TIMEOUT_NANOS : 0);
+        gate.afterMessages(/* nowNanos= */ 0);
         while (core.hasReady()) {
             dispatch(core.takeReady());
         }
@@ -290,6 +295,7 @@ final class DiskNode {
             case TIME_OUT, HEARTBEAT -> {
                 nowNanos += action == Action.TIME_OUT ? 10 * TIMEOUT_NANOS : 0;
                 core.step(new Input.TimePassed(nowNanos));
+                peers.forEach(this::assumePreVoteOf);
             }
             case BOOTSTRAP -> peers.forEach(peer -> gate.probe(peer, SURVEY_NONCE));
             case GREET ->
@@ -301,9 +307,25 @@ final class DiskNode {
                     peers.forEach(peer -> gate.probe(peer, rules.seatProbes().nonce()));
                 }
             }
-            case STOP_WAITING -> rules.election().awaited().forEach(rules.election()::onUnreachable);
+            case STOP_WAITING -> rules.election().awaited().forEach(this::doWithout);
             case PROPOSE -> core.step(new Input.Proposed(1, List.of(new byte[] {1})));
             case RESTART, WIPE -> throw new AssertionError(action + " ends the process");
+        }
+    }
+
+    /** An empty candidate asks for pre-votes even if PreVote is off. They promise nothing, so every one may be granted. */
+    private void assumePreVoteOf(NodeId peer) {
+        if (core.role() == RaftRole.PRE_CANDIDATE) {
+            long term = core.currentTerm();
+            core.step(new Input.Received(new PreVoteReply(term, peer, self, term, /* granted= */ true)));
+        }
+    }
+
+    /** Wins by a majority, as an earlier release did. An invented vote without a store leaves the voter's seat empty. */
+    private void doWithout(NodeId voter) {
+        RequestVoteReply vote = new RequestVoteReply(core.currentTerm(), voter, self, true);
+        if (gate.admits(vote, Stamp.ABSENT)) {
+            gate.deliver(vote, Stamp.ABSENT);
         }
     }
 
@@ -373,8 +395,9 @@ final class DiskNode {
         ready.repair().filter(target -> target.index() > 0).ifPresent(storage::beginRepair);
         ready.entries().forEach(storage::append);
         ready.repair().filter(target -> target.index() == 0).ifPresent(any -> storage.finishRepair());
-        ready.messages().forEach(this::post);
-        ready.messagesAfterSync().forEach(this::post);
+        Stream.concat(ready.messages().stream(), ready.messagesAfterSync().stream())
+                .filter(message -> !(message instanceof PreVote))
+                .forEach(this::post);
         if (ready.mustSync()) {
             storage.sync();
             core.step(new Input.Persisted(ready.number()));

@@ -17,7 +17,9 @@ record DiskScope(int elections, int entries, int wipes, int restarts, Set<Option
         /** An operator may request a bootstrap from any empty node, at any time. The default is the automatic bootstrap. */
         EXPLICIT,
         SELF_MANAGED,
-        /** Each node's first process would write a first entry that names no store, as an earlier release did. Node 1 starts unmarked. */
+        /** Each node's first process may win a first election without a voter, and leave its seat empty, as release 8 did. */
+        MAJORITY,
+        /** Each node's first process would write a first entry that names no store, and needs only a majority. Node 1 starts unmarked. */
         EARLIER_ENTRY,
         /** With an earlier release's entry, the first stores of nodes 2 and 3 have no mark either. */
         UNMARKED,
@@ -43,6 +45,10 @@ record DiskScope(int elections, int entries, int wipes, int restarts, Set<Option
 
     boolean startsUnmarked(NodeId id) {
         return has(Option.EARLIER_ENTRY) && (id.value() == 1 || has(Option.UNMARKED));
+    }
+
+    boolean startsByMajority() {
+        return has(Option.MAJORITY) || has(Option.EARLIER_ENTRY);
     }
 
     boolean has(Option option) {

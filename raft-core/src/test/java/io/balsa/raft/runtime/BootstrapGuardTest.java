@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHealth;
+import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.identity.History;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.Message;
+import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.storage.LogPosition;
@@ -27,33 +29,39 @@ final class BootstrapGuardTest {
     private final SteppedNode node = new SteppedNode(3).startWaitingForPeers();
 
     @Test
-    void leadsOnlyOnceTheLastVoterHasReplied() {
+    void leadsOnlyOnceTheLastVoterHasVoted() {
         campaignWithTheVoteOfTwo();
         boolean ledEarly = node.status().isLeader();
 
-        node.receive(new RequestVoteReply(node.status().term(), THREE, ONE, false));
+        node.receive(new RequestVoteReply(node.status().term(), THREE, ONE, true));
 
         assertThat(ledEarly).isFalse();
         assertThat(node.status().isLeader()).isTrue();
     }
 
     @Test
-    void doesNotWaitForAnUnreachableVoter() {
-        campaignWithTheVoteOfTwo();
-
-        node.transport.receiver().onUnreachable(THREE);
-        node.agents.runAll();
-
-        assertThat(node.status().isLeader()).isTrue();
+    void startsAtLevel6IfTheVotesHaveNoStamps() {
+        assertThat(node.lead().node.levels()).contains(new Levels(6, 1));
     }
 
     @Test
-    void stopsWaitingForASilentVoter() {
+    void doesNotLeadIfAVoterRefuses() {
         campaignWithTheVoteOfTwo();
 
+        node.receive(new RequestVoteReply(node.status().term(), THREE, ONE, false));
+
+        assertThat(node.status().role()).isEqualTo(RaftRole.FOLLOWER);
+    }
+
+    @Test
+    void waitsForAVoterThatIsUnreachableOrSilent() {
         campaignWithTheVoteOfTwo();
 
-        assertThat(node.status().isLeader()).isTrue();
+        node.transport.receiver().onUnreachable(THREE);
+        campaignWithTheVoteOfTwo();
+        campaignWithTheVoteOfTwo();
+
+        assertThat(node.status().isLeader()).isFalse();
     }
 
     @Test
@@ -139,6 +147,9 @@ final class BootstrapGuardTest {
 
     private void campaignWithTheVoteOfTwo() {
         node.advance(Duration.ofSeconds(3));
+        long term = node.status().term();
+        node.receive(new PreVoteReply(term, TWO, ONE, term, /* granted= */ true));
+        node.receive(new PreVoteReply(term, THREE, ONE, term, /* granted= */ true));
         node.receive(new RequestVoteReply(node.status().term(), TWO, ONE, true));
     }
 

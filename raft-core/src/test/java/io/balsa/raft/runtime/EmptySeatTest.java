@@ -145,7 +145,7 @@ final class EmptySeatTest {
         node.transport.receive(stamp, new LevelReply(sender, ONE, LevelProbe.nonceOf(addressedStore)));
         node.agents.runAll();
         node.advance(Duration.ofSeconds(3));
-        return node.status().role() == RaftRole.CANDIDATE;
+        return node.status().role() != RaftRole.FOLLOWER;
     }
 
     private static Stamp stamp(History history, long store, LogPosition last) {

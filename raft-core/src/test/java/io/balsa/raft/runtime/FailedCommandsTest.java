@@ -10,7 +10,6 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
-import io.balsa.raft.Levels;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftHealth;
@@ -153,18 +152,6 @@ class FailedCommandsTest {
         assertThat(codeOf(forwarded)).isEqualTo(19);
         assertThat(codeOf(cluster.propose(leader, "duplicate"))).isEqualTo(19);
         assertThat(cluster.propose(leader, "2").join().result()).asString().isEqualTo("2");
-    }
-
-    @Test
-    void aFollowerGetsTheCodeBeforeTheLastMemberHasStarted() {
-        start();
-        restartEmpty(List.of(1L, 2L));
-
-        CompletableFuture<Applied> forwarded = cluster.propose(3 - leader, "duplicate");
-        cluster.advance(Duration.ofSeconds(1));
-
-        assertThat(cluster.node(leader).levels()).contains(new Levels(6, 1));
-        assertThat(codeOf(forwarded)).isEqualTo(19);
     }
 
     @ParameterizedTest
@@ -319,14 +306,10 @@ class FailedCommandsTest {
     private void startAt(int libraryLevel) {
         start();
         cluster.levels = new SupportedLevels(libraryLevel, 1, 1);
-        restartEmpty(ALL);
-    }
-
-    private void restartEmpty(List<Long> starting) {
         ALL.forEach(cluster::stop);
         ALL.forEach(cluster::wipe);
         databases.clear();
-        starting.forEach(cluster::start);
+        ALL.forEach(cluster::start);
         cluster.advance(Duration.ofSeconds(10));
         leader = cluster.awaitLeader();
     }

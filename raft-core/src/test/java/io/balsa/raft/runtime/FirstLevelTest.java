@@ -63,9 +63,24 @@ final class FirstLevelTest {
     }
 
     @Test
-    void doesNotDependOnALearnerThatIsDown() {
-        create(3);
-        cluster.stop(4);
+    void isThatOfASoleVotersOlderLearner() {
+        create(1);
+        cluster.stop(1);
+        cluster.stop(2);
+        cluster.wipe(1);
+        cluster.wipe(2);
+        cluster.start(1);
+        cluster.levels = RELEASE_8;
+        cluster.start(2);
+
+        assertStartsAt(6);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void doesNotDependOnALearnerThatIsDown(int voters) {
+        create(voters);
+        cluster.stop(voters + 1);
 
         assertStartsAt(Levels.LATEST_LIBRARY);
     }

@@ -27,7 +27,8 @@ final class FirstSessionTest {
 
     @Test
     void doesNotWaitForAMemberThatIsDown() {
-        cluster.stop(3);
+        cluster.loses = AppendEntriesAccepted.class::isInstance;
+        cluster.stop(cluster.follower());
 
         CompletableFuture<RaftSession> session = openBeforeTheFirstCommit();
 

@@ -147,6 +147,7 @@ class ImpairmentsTest {
         cluster.advance(Duration.ofSeconds(8));
 
         assertThat(write).isCompletedExceptionally();
+        cluster.advance(Duration.ofSeconds(40)); // its log is the longest, so it may win again, and step down again
         assertThat(cluster.awaitLeader()).isNotEqualTo(leader);
         assertThat(cluster.propose(cluster.awaitLeader(), "b")).isCompleted();
     }

@@ -15,7 +15,6 @@ import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.InstallSnapshot;
-import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StorageException;
 import java.time.Duration;
@@ -41,10 +40,7 @@ class LoadAgentTest {
     /** A leader that has written more than it holds in memory, when a follower turns out to have next to nothing. */
     @BeforeEach
     void aFollowerLags() {
-        leader.advance(Duration.ofSeconds(3));
-        leader.receive(new RequestVoteReply(1, TWO, ONE, true));
-        leader.receive(new RequestVoteReply(1, THREE, ONE, true));
-        assertThat(leader.status().isLeader()).isTrue();
+        leader.elect();
         for (int i = 0; i < 20; i++) {
             proposals.add(leader.node.propose(bytes(200)));
             leader.agents.runAll();

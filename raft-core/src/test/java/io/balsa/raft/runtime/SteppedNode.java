@@ -239,7 +239,7 @@ public final class SteppedNode implements AutoCloseable {
                 .preVote(false);
     }
 
-    /** Reports the peers as unreachable once, so that the first election does not wait for those that stay silent. */
+    /** Reports the peers as unreachable once, so that the first election does not wait for learners that stay silent. */
     public SteppedNode start() {
         startWaitingForPeers();
         if (status().lastIndex() == 0) {
@@ -262,11 +262,19 @@ public final class SteppedNode implements AutoCloseable {
             assertThat(timeouts++).as("election timeouts without a campaign").isLessThan(100);
             advance(Duration.ofSeconds(3));
         } while (status().role() == RaftRole.FOLLOWER); // a leader without replies first steps down
-        if (status().role() == RaftRole.PRE_CANDIDATE) { // after two terms without a leader
-            receive(new PreVoteReply(status().term(), TWO, ONE, status().term(), /* granted= */ true));
+        // A first election needs every voter, and begins with a pre-vote. So does one after two terms without a leader.
+        List<NodeId> others = status().membership().voters().stream()
+                .filter(id -> !id.equals(ONE))
+                .toList();
+        for (NodeId voter : others) {
+            if (status().role() == RaftRole.PRE_CANDIDATE) {
+                receive(new PreVoteReply(status().term(), voter, ONE, status().term(), /* granted= */ true));
+            }
         }
-        if (!status().isLeader()) {
-            receive(new RequestVoteReply(status().term(), TWO, ONE, true));
+        for (NodeId voter : others) {
+            if (!status().isLeader()) {
+                receive(new RequestVoteReply(status().term(), voter, ONE, true));
+            }
         }
         assertThat(status().isLeader()).isTrue();
         return this;

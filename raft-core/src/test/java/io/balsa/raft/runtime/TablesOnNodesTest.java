@@ -446,13 +446,11 @@ class TablesOnNodesTest {
     }
 
     @Test
-    void theFirstCommandOfANewClusterIsUndoneWhileAMemberIsLate() {
+    void theFirstCommandOfANewClusterIsUndone() {
         create(6);
-        cluster.stop(3);
         leader = cluster.awaitLeader();
 
         CompletableFuture<Applied> first = cluster.propose(leader, register(TablesOnNodesTest::writeAndFail));
-        cluster.start(3);
         cluster.advance(Duration.ofSeconds(1));
 
         assertThat(first).isCompletedExceptionally();

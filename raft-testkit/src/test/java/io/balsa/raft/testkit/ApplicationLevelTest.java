@@ -125,9 +125,14 @@ class ApplicationLevelTest {
         try (Nodes nodes = new Nodes("mixed").timingMillis(300, 30).config(config -> config.forwardProposals(true))) {
             RaftNode old = nodes.start(nodes.builder(1, 3));
             nodes.start(nodes.builder(2, 3));
-            nodes.leader();
             RaftNode upgraded =
                     nodes.start(nodes.builder(3, 3).stateMachine(new Recorder()).applicationLevels(1, 2));
+            await().ignoreExceptions().until(() -> {
+                if (upgraded.status().isLeader()) {
+                    upgraded.transferLeadership(1).join();
+                }
+                return !nodes.leader().equals(upgraded);
+            });
             await().ignoreExceptions().untilAsserted(() -> upgraded.barrier().join());
 
             assertEarly(upgraded.propose(needing(2)));

@@ -122,7 +122,8 @@ class SimulationTest {
 
         assertThat(report.trace(3))
                 .isEqualTo(report.trace(3))
-                .contains("propose count ", "applies 2, count ", "LEADER", "nothing was found")
+                .contains("propose count ", "LEADER", "nothing was found")
+                .containsPattern("applies \\d+, count ")
                 .doesNotContain("says ");
         assertThat(counting().trace(3)).isEqualTo(counting().trace(3));
         assertThatThrownBy(() -> report.trace(4))

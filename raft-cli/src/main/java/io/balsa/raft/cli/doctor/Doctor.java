@@ -48,7 +48,7 @@ public final class Doctor {
         FOREIGN_HISTORY(23),
         /** A server runs, but no other has ever reached it at its address. */
         WRONG_ADDRESS(24),
-        /** Empty self-managed servers wait for an initial member before they bootstrap. */
+        /** The first election of a new cluster, or after a forced membership, waits for a member. */
         AWAITS_MEMBERS(26),
         /** A self-managed cluster has fewer voters than its policy wants. */
         TOO_FEW_VOTERS(27),
@@ -187,6 +187,7 @@ public final class Doctor {
                 .or(groups::lag)
                 .or(bootstrap::newGroup)
                 .or(() -> policy.flatMap(PolicyFindings::unansweredGreetings))
+                .or(() -> ownProblem("AWAITS_MEMBERS", Finding.AWAITS_MEMBERS, "see docs/operating/bootstrap.md"))
                 .or(hosts.isEmpty() ? this::noLeader : groups::withoutLeader)
                 .or(this::missingServers)
                 .or(() -> policy.flatMap(PolicyFindings::outsider))

@@ -54,7 +54,7 @@ import tools.jackson.databind.JsonNode;
             "23:a server holds data of another cluster with the same name",
             "24:a server has never been reached at its address",
             "25:--may-stop: a group would lose its quorum",
-            "26:empty self-managed servers wait for an initial member",
+            "26:a first election waits for a member",
             "27:a self-managed cluster has fewer voters than its policy wants",
             "28:two processes use one node id",
             "29:empty servers wait for an explicit bootstrap",

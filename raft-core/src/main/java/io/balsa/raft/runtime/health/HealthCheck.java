@@ -130,17 +130,12 @@ public final class HealthCheck {
         return 2 * silent < voters.size();
     }
 
-    /** A voter with the explicit bootstrap ignores an empty candidate, which cannot tell that from a voter that does not run. */
+    /** An empty node has a problem of its own that names what it waits for. */
     private String whyNoElection() {
-        if (missingVoters.isEmpty()) {
-            return "";
-        }
-        String lack = ", and its last election lacked the votes of " + NodeLog.named(missingVoters);
-        return status.lastIndex() == 0 && parts.options().selfManaged().isEmpty()
-                ? lack
-                        + "; start every voter, and check the network. A running voter may wait for an explicit bootstrap:"
-                        + " if the cluster is new, run 'bootstrap' once"
-                : lack + " (down, unreachable or without data)";
+        return missingVoters.isEmpty() || status.lastIndex() == 0
+                ? ""
+                : ", and its last election lacked the votes of " + NodeLog.named(missingVoters)
+                        + " (down, unreachable or without data)";
     }
 
     private void checkProgress() {

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.GroupException;
 import io.balsa.raft.GroupException.Reason;
+import io.balsa.raft.Levels;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftHealth;
@@ -53,6 +54,29 @@ final class RaftHostTest {
 
         IntStream.range(0, 20).forEach(group -> assertThat(hosts.add(group, 1)).isEqualTo(group + 1));
         assertThat(hosts.host(2).group(7).identity().cluster()).isEqualTo("shop.7");
+    }
+
+    @Test
+    @DisplayName("a new group waits for a host that is down, unless that host is left out and added later")
+    void createWhileAHostIsDown() {
+        List<Member> two = Hosts.THREE.subList(0, 2);
+        for (long id = 1; id <= 2; id++) {
+            hosts.start(id).create(1, Hosts.THREE).join();
+            hosts.host(id).create(2, two).join();
+        }
+
+        assertThat(hosts.add(2, 5)).isEqualTo(5);
+        Hosts.eventually(() -> assertThat(hosts.running.values())
+                .allSatisfy(host -> assertThat(host.group(1).health().toString()).contains("it waits for node 3.")));
+        assertThat(hosts.host(1).group(1).status().term()).isZero();
+
+        hosts.start(3).create(1, Hosts.THREE).join();
+        hosts.host(3).join(2, two).join();
+        hosts.leader(2).membership().addVoter(3, Hosts.member(3).address()).join();
+
+        assertThat(hosts.add(1, 7)).isEqualTo(7);
+        assertThat(hosts.leader(1).levels()).contains(new Levels(Levels.LATEST_LIBRARY, 1));
+        assertThat(hosts.leader(2).status().membership().voters()).hasSize(3);
     }
 
     @Test

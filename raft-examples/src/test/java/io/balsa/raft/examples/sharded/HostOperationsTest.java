@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.Levels;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.remote.RaftClient;
@@ -69,6 +70,24 @@ class HostOperationsTest {
 
         assertThat(cluster.host(1).groups()).containsExactly(5);
         assertThat(cluster.host(2).groups()).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void aGroupIsCreatedWithoutAHostThatIsDownAndGetsItLater() {
+        cluster.start(1, 2, 3);
+        cluster.balsa(0, "group create 0 --hosts " + cluster.members(1, 2, 3), 1, 2, 3);
+        cluster.stop(3);
+
+        cluster.balsa(1, "group create 7 --hosts 1,2,3", 1, 2);
+        cluster.balsa(0, "group create 7 --hosts 1,2", 1, 2);
+        cluster.host(1).group(7).awaitLeader().join();
+        cluster.start(3);
+        cluster.balsa(0, "group join 7 --host 3", 1, 2, 3);
+        cluster.balsa(0, "add 3 " + cluster.peer(3) + " --group 7", 1, 2, 3);
+
+        await().until(() -> cluster.host(3).group(7).status().membership().isVoter(NodeId.of(3)));
+        assertThat(cluster.host(3).group(7).levels()).contains(new Levels(Levels.LATEST_LIBRARY, 1));
     }
 
     @Test

@@ -100,7 +100,9 @@ final class DataIntegrity {
     boolean isIntact(SimulatedServer server, Membership membership) {
         long recordedStoreId = membership.storeOf(server.id());
         boolean sameStore = recordedStoreId == 0 || server.storeId() == 0 || recordedStoreId == server.storeId();
-        return !hasUnrepairedLoss(server) && sameStore && !(server.storeId() == 0 && server.wasWiped());
+        // The first entry may name the lost store of an initial voter, although the initial membership records none.
+        boolean mayBeUnnamed = server.storeId() == 0 || membership.equals(initialMembership);
+        return !hasUnrepairedLoss(server) && sameStore && !(mayBeUnnamed && server.wasWiped());
     }
 
     /** Whether the intact servers that match the predicate form a quorum of this membership. */
@@ -147,11 +149,13 @@ final class DataIntegrity {
     }
 
     /**
-     * Whether a server may restart with an empty disk. The other servers must form a quorum and be able to detect its
-     * new store id. Also, the empty servers must not become a majority of the initial voters, because they could then
-     * bootstrap the cluster again.
+     * Whether a server may restart with an empty disk. The other servers must form a quorum. From the first membership entry on, they
+     * must also know its store id, and most initial voters must have entries.
      */
     boolean canBeWiped(SimulatedServer server) {
+        if (isBootstrapping()) {
+            return isQuorumOfAll(other -> !other.equals(server));
+        }
         int emptyVoters = 0;
         for (NodeId voter : initialMembership.voters()) {
             boolean isEmpty = voter.equals(server.id()) || tracker.hasEmptyLog(voter);
@@ -160,6 +164,11 @@ final class DataIntegrity {
         return emptyVoters <= initialMembership.voters().size() / 2
                 && !hasUnrecordedStore(server)
                 && isQuorumOfAll(other -> !other.equals(server));
+    }
+
+    /** Whether no membership entry is committed yet, so that only the first entry can name stores. */
+    boolean isBootstrapping() {
+        return tracker.committedIndex() == 0;
     }
 
     /**

@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Message;
+import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.CoverageWatch;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
@@ -414,9 +415,16 @@ final class Nemesis {
                 fillOtherDisks(victim, scheduled.durationNanos());
             }
             case BIT_ROT -> supervisor.flipBit(victim, faultDraws);
-            case WIPE -> supervisor.wipe(victim, faultDraws.nextBoolean());
+            case WIPE -> wipe(victim, faultDraws.nextBoolean());
             default -> throw new IllegalStateException("unknown fault " + scheduled);
         }
+    }
+
+    private void wipe(SimulatedServer victim, boolean joins) {
+        if (supervisor.integrity().isBootstrapping()) {
+            counters.coverage().count(Counter.WIPES_IN_BOOTSTRAP);
+        }
+        supervisor.wipe(victim, joins);
     }
 
     private void fillDisk(SimulatedServer victim, int freeBytes, long nanos) {

@@ -188,7 +188,7 @@ final class PolicyFaults {
         return cluster.servers(server -> server.isInitial() && server.hasData() && cluster.isIntact(server));
     }
 
-    /** Whether data may be destroyed yet. The library does not protect a cluster that loses a disk before its initial members have the store ids. */
+    /** Whether data may be destroyed yet. The rules N1 to N7 know who has a seat only from the store ids of a committed membership. */
     boolean areStoreIdsKnown() {
         storeIdsKnown = storeIdsKnown
                 || cluster.servers(ManagedServer::isInitial).stream().allMatch(ManagedServer::hasCommittedStoreIds);

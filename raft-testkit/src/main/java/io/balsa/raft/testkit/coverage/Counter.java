@@ -218,6 +218,8 @@ public enum Counter {
 
     /** A node with data from another cluster of the same name was refused, and kept its data. */
     FOREIGN_HISTORIES_REFUSED("foreign histories refused", 100),
+    /** A server lost its disk before a membership entry was committed. */
+    WIPES_IN_BOOTSTRAP("wipes during a bootstrap", 40),
     /** A majority lost its disks, and did not bootstrap over the survivor's data. */
     SECOND_BOOTSTRAPS_REFUSED("second bootstraps refused", 20),
     /** Disks were wiped and partly copied until only one intact copy was left, and that copy survived. */

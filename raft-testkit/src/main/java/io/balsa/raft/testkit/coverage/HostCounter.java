@@ -137,6 +137,8 @@ public enum HostCounter implements Floor {
     FULL_LINKS("full links", 60),
     /** A group kept serving although its leader or all its replicas were too slow for the load. */
     OVERLOADS("overloads served", 60),
+    /** A host lost its disk just after its groups were created. */
+    WIPES_IN_BOOTSTRAP("wipes during a bootstrap", 100),
     /** Two of a group's three hosts were wiped, so that only the third had the whole log. */
     MAJORITIES_WIPED("majorities wiped", 300),
     /** The second host was wiped when the first had copied a part of the log. */

@@ -34,7 +34,10 @@ final class Electability {
                 .membership();
         Predicate<NodeId> votes =
                 id -> servers.contains(id) && wouldVote(views.apply(id).store(), candidate.store());
-        return !candidate.store().isUnderRepair() && Quorums.isQuorum(membership, votes);
+        boolean mayStartLog = membership.voters().stream().allMatch(votes);
+        return !candidate.store().isUnderRepair()
+                && Quorums.isQuorum(membership, votes)
+                && (candidate.store().last() > 0 || mayStartLog);
     }
 
     /** A voter whose removal is uncommitted may hold the only copy of that entry, so it still campaigns (section 4.2.2). */

@@ -157,8 +157,15 @@ final class ElectionEligibility {
                 && (!isDiskFull || isOnlyVoter(core))
                 && !isRemoved
                 && !isVotingSlowly()
-                && !((view.awaitsBootstrap || view.store().isWitness) && core.lastIndex() == 0)
+                && !(core.lastIndex() == 0 && waitsWhileEmpty(core))
                 && !isBoundSince(latestContactNanos);
+    }
+
+    /** A sole voter first asks its learners, and then campaigns without its timer. */
+    private boolean waitsWhileEmpty(RaftCore core) {
+        return view.awaitsBootstrap
+                || view.store().isWitness
+                || (isOnlyVoter(core) && !core.membership().learners().isEmpty());
     }
 
     /** Whether a timer other than the election timer explains a deadline at this time. */

@@ -44,6 +44,9 @@ public final class SeededDecisions implements Decisions {
         if (plan.faults().contains(Fault.FALSE_DEATH)) {
             addFalseDeaths(scheduledFaults);
         }
+        if (plan.faults().contains(Fault.WIPE) && policy.isEmpty()) {
+            addEarlyWipe(scheduledFaults);
+        }
         if (plan.faults().contains(Fault.WIPE_MAJORITY)) {
             long lateNanos = plan.timing().chaosNanos() - draws.between(2 * SECOND, 12 * SECOND);
             scheduledFaults.add(new ScheduledFault(
@@ -77,6 +80,16 @@ public final class SeededDecisions implements Decisions {
             scheduledFaults.add(new ScheduledFault(
                     scheduledFaults.size() + 1, at, Fault.FALSE_DEATH, notified, 0, draws.nextLong()));
         }
+    }
+
+    /** Aims a wipe at the first election, which is too short for the other faults to hit often. */
+    private void addEarlyWipe(List<ScheduledFault> scheduledFaults) {
+        Draws draws = Draws.stream(plan.seed(), "early wipe");
+        long at = draws.logUniform(SECOND / 50, 2 * SECOND);
+        int victim = 1 + draws.nextInt(plan.size());
+        long outageNanos = draws.logUniform(SECOND / 1000, SECOND);
+        scheduledFaults.add(
+                new ScheduledFault(scheduledFaults.size() + 1, at, Fault.WIPE, victim, outageNanos, draws.nextLong()));
     }
 
     private long duration(Fault fault, Draws draws) {

@@ -98,12 +98,6 @@ public final class InformedStores {
         return store.isInformed;
     }
 
-    /** Whether an empty store that still exists asked this node for its vote before the node heard of the history. */
-    public boolean mayHaveVotedBefore(NodeId id) {
-        Store store = stores.get(id);
-        return store != null && !store.earlyCandidates.isEmpty();
-    }
-
     private Store onStart(NodeIdentity self) {
         Store store = stores.get(self.node());
         if (store == null || store.id != self.storeId()) {

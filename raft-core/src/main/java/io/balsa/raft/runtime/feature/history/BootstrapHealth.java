@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports why a node at the start of its log does not campaign (ADR 25). Also reports an open
- * {@link BootstrapWindow}. Runs on the consensus thread; any thread may call {@link #problem}.
+ * Reports why a node at the start of its log, or after a forced membership, has no leader (ADRs 25 and 226). Also reports the empty seats
+ * of a log that an earlier release began. Runs on the consensus thread; any thread may call {@link #problem}.
  */
 public final class BootstrapHealth {
 
@@ -30,7 +30,7 @@ public final class BootstrapHealth {
 
     private final RaftCore core;
     private final IdentityRules rules;
-    private final BootstrapWindow window;
+    private final boolean selfManaged;
     private final NodeLog log;
 
     private final long quietNanos;
@@ -39,18 +39,15 @@ public final class BootstrapHealth {
     private boolean logged;
     private volatile @Nullable Problem problem;
 
+    /** @param selfManaged whether the node's survey reports which members a bootstrap waits for */
     public BootstrapHealth(
-            RaftCore core, IdentityRules rules, GroupLog groupLog, NodeLog log, long timeoutNanos, long nowNanos) {
+            RaftCore core, IdentityRules rules, boolean selfManaged, NodeLog log, long timeoutNanos, long nowNanos) {
         this.core = core;
         this.rules = rules;
+        this.selfManaged = selfManaged;
         this.log = log;
         quietNanos = QUIET_TIMEOUTS * timeoutNanos;
-        window = new BootstrapWindow(core, groupLog, log, quietNanos);
         update(nowNanos);
-    }
-
-    BootstrapWindow window() {
-        return window;
     }
 
     public Optional<Problem> problem() {
@@ -59,15 +56,14 @@ public final class BootstrapHealth {
 
     @SuppressWarnings("ReferenceEquality") // an unchanged membership is the same object
     void update(long nowNanos) {
-        if (core.membership() == complete && !window.needsUpdate()) {
+        if (core.membership() == complete) {
             return;
         }
-        window.update();
         Problem before = problem;
         Problem now = find();
         problem = now;
-        complete = now == null && core.membershipIndex() > 0 ? core.membership() : null;
-        if (now != null && (before == null || before.kind() != now.kind())) {
+        complete = now == null && core.membershipIndex() > 0 && emptySeats().isEmpty() ? core.membership() : null;
+        if (now != null && !now.equals(before)) {
             sinceNanos = nowNanos;
             logged = false;
         } else if (now != null && !logged && nowNanos - sinceNanos >= quietNanos) {
@@ -78,11 +74,11 @@ public final class BootstrapHealth {
 
     private @Nullable Problem find() {
         if (core.lastIndex() == 0) {
-            return rules.election().holdsBack() && core.leader().isEmpty() && !core.isUnderRepair()
-                    ? whileEmpty()
-                    : null;
+            if (core.leader().isPresent() || core.isUnderRepair()) {
+                return null;
+            }
+            return rules.election().holdsBack() ? whileEmpty() : beforeFirstElection();
         }
-        List<NodeId> emptySeats = window.emptySeats();
         boolean isStoreUnconfirmed = core.seats().isUnconfirmed()
                 || (core.membershipIndex() == 0 && core.seats().hasLostStore());
         if (isStoreUnconfirmed && core.leader().isEmpty()) {
@@ -92,23 +88,50 @@ public final class BootstrapHealth {
                             + " for a leader; make sure that " + votersToRun()
                             + (core.initialStores().isEmpty() ? " this release" : "") + ", or " + QUORUM_LOSS);
         }
+        if (core.needsEveryVoter()) {
+            return afterForcedMembership();
+        }
+        List<NodeId> emptySeats = emptySeats();
         return emptySeats.isEmpty()
-                ? forSilentMembers()
+                ? null
                 : new Problem(
                         Kind.BOOTSTRAP_INCOMPLETE,
                         "this server has not learned the store of " + NodeLog.named(emptySeats)
                                 + ", so it could not tell that a disk there was lost; start every voter once");
     }
 
-    private @Nullable Problem forSilentMembers() {
-        return window.silentMembers().isEmpty()
+    /** The voters whose store this node's log does not name. */
+    private List<NodeId> emptySeats() {
+        return core.membership().voters().stream()
+                .filter(voter -> core.storeOf(voter) == 0)
+                .toList();
+    }
+
+    /** A voter with the explicit bootstrap ignores an empty candidate, which cannot tell that from a voter that does not run. */
+    private @Nullable Problem beforeFirstElection() {
+        List<NodeId> missing = core.missingVoters().stream()
+                .filter(voter -> !rules.election().holdsVoteOf(voter))
+                .toList();
+        return missing.isEmpty() || selfManaged
                 ? null
                 : new Problem(
-                        Kind.BOOTSTRAP_INCOMPLETE,
-                        "the entry that names every voter's store may not have reached "
-                                + NodeLog.named(window.silentMembers())
-                                + ", which could not tell that a voter has lost its disk; start every member, or delete a"
-                                + " member's data before you remove it");
+                        Kind.AWAITS_MEMBERS,
+                        "this server is empty, and the first election needs every initial voter; it waits for "
+                                + NodeLog.named(missing) + ". Start every voter, and check the network. A running voter"
+                                + " may wait for an explicit bootstrap: if the cluster is new, run 'bootstrap' once. Only"
+                                + " if the cluster has never run may you leave a voter out of the initial members, because"
+                                + " a missing voter may hold the data");
+    }
+
+    private @Nullable Problem afterForcedMembership() {
+        List<NodeId> missing = core.missingVoters();
+        return missing.isEmpty()
+                ? null
+                : new Problem(
+                        Kind.AWAITS_MEMBERS,
+                        "the first election after a forced membership needs every voter that it lists; it waits for "
+                                + NodeLog.named(missing) + ". Start every voter, and check the network, or see"
+                                + " 'Quorum loss' in docs/operating/recovery.md");
     }
 
     private Problem whileEmpty() {

@@ -249,7 +249,7 @@ final class GroupFormatTest {
     }
 
     @Test
-    void aReservedMemberWithoutAStoreRecordsAnOpenWindow() {
+    void theRecordOfAnOpenWindowIsReadAndKept() {
         GroupState closed = new GroupState(
                 new Levels(4, 1), History.of(0x1122334455667788L), true, new TreeMap<>(Map.of(NodeId.of(1), 10L)));
         String hex = "0201" + "0000000400000001" + "1122334455667788" + "0000" + "00000002"
@@ -257,12 +257,9 @@ final class GroupFormatTest {
 
         GroupState open = GroupState.decode(bytes(hex));
 
-        assertThat(HexFormat.of().formatHex(closed.withOpenWindow(true).encode()))
-                .isEqualTo(hex);
-        assertThat(open.recordsOpenWindow()).isTrue();
+        assertThat(HexFormat.of().formatHex(open.encode())).isEqualTo(hex);
+        assertThat(open.stores().windowRecorded()).isTrue();
         assertThat(open.initialStores()).isEqualTo(closed.initialStores());
-        assertThat(open.withOpenWindow(false)).isEqualTo(closed);
-        assertThat(closed.recordsOpenWindow()).isFalse();
     }
 
     @ParameterizedTest

@@ -2,9 +2,14 @@ package io.balsa.raft.compatibility.names;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cli.BalsaMain;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.compatibility.driver.Client;
 import io.balsa.raft.compatibility.driver.CoordinationServer;
 import io.balsa.raft.compatibility.driver.FailingCounters;
@@ -13,6 +18,12 @@ import io.balsa.raft.coordination.Coordinator;
 import io.balsa.raft.coordination.Lease;
 import io.balsa.raft.examples.kvstore.KvStoreMain;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
+import io.balsa.raft.identity.History;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.file.FileStorage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -24,6 +35,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,7 +50,7 @@ final class Deployment {
     /**
      * {@code kv2} and {@code kv3} wait to join {@code kv1}. The {@code managed} servers form a self-managed cluster, and
      * {@code waiting} cannot form one. Each {@code explicit} server awaits its own bootstrap, and the {@code window} servers
-     * bootstrap without their third voter. {@code coordination} is a host whose {@code $lease} has a key and a lock.
+     * were bootstrapped without their third voter. {@code coordination} is a host whose {@code $lease} has a key and a lock.
      * {@code poisoned} is a host whose group 0 has stopped at a command. Nothing listens at {@code absent}.
      */
     private static final List<String> SERVERS = List.of(
@@ -87,6 +100,7 @@ final class Deployment {
         for (int id = 1; id <= 2; id++) {
             startKvStore(
                     "explicit" + id, 1, "--explicit-bootstrap --peers 1=$explicit" + id + "_peer", new StringWriter());
+            storeFirstEntryWithEmptySeat(id);
             startKvStore(
                     "window" + id, id, "--peers 1=$window1_peer,2=$window2_peer,3=$absent_peer", new StringWriter());
         }
@@ -135,6 +149,22 @@ final class Deployment {
             startKvStore("kv1", id, options, kvStoreOutput);
         } else {
             startKvStore("kv" + id, id, options + " --join", new StringWriter());
+        }
+    }
+
+    /** Writes the store that release 8 leaves on a {@code window} server. This release would wait for the third voter. */
+    private void storeFirstEntryWithEmptySeat(int id) {
+        Membership initial = Membership.ofVoters(List.of(
+                Member.of(1, uri("window1_peer").toString()),
+                Member.of(2, uri("window2_peer").toString()),
+                Member.of(3, uri("absent_peer").toString())));
+        Map<NodeId, Long> stores = Map.of(NodeId.of(1), 11L, NodeId.of(2), 22L, NodeId.of(3), 0L);
+        GroupState first = new GroupState(new Levels(6, 1), History.of(7), true, new TreeMap<>(stores));
+        try (FileStorage storage = FileStorage.open(directory.resolve("window" + id))) {
+            storage.open(new NodeIdentity("balsa", NodeId.of(id), 11L * id), initial);
+            storage.writeHardState(new HardState(1, Optional.empty()));
+            storage.append(EntryRun.of(1, 1, EntryKind.NO_OP, List.of(first.encode())));
+            storage.sync();
         }
     }
 

@@ -59,7 +59,7 @@ final class HistoryScenario {
         cluster.expectOtherHistories();
         List<ScriptedRun.Store> foreign = draws.nextBoolean()
                 ? List.of(cluster.newStore(3, List.of(3)))
-                : List.of(cluster.newStore(3, List.of(1, 2, 3)), cluster.newStore(2, List.of(1, 2, 3)));
+                : Stream.of(3, 2, 1).map(id -> cluster.newStore(id, List.of(1, 2, 3))).toList();
         foreign.forEach(store -> cluster.start(store, SupportedLevels.DEFAULT));
         cluster.write(
                 "foreign", foreign.stream().mapToInt(ScriptedRun.Store::id).toArray());
@@ -101,10 +101,7 @@ final class HistoryScenario {
             cluster.advance(50 * ScriptedRun.MILLISECOND);
             cluster.killAll();
             others.forEach(store -> cluster.start(store, SupportedLevels.DEFAULT));
-            cluster.await(
-                    "another leader",
-                    () -> cluster.all().stream()
-                            .anyMatch(each -> each.node().status().isLeader()));
+            cluster.advance(draws.between(0, 3 * ScriptedRun.SECOND)); // they elect a leader if one has the first entry
             cluster.start(leader.store(), SupportedLevels.DEFAULT);
         }
     }

@@ -5,12 +5,10 @@ import static io.balsa.raft.testkit.cluster.ScriptedRun.SECOND;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.PipelineConfig;
-import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.MembershipChange;
-import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.testkit.cluster.ScriptedRun.Instance;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
@@ -24,20 +22,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /**
  * Two of three nodes lose their disks again and again, also while they copy the log, and the survivor is often down. No leader of the
- * history may lack an acknowledged command (H4). No second history may start while a node has heard of the first, or at all with the
- * explicit bootstrap (H3). In the end the documented recovery must bring back every acknowledged command.
+ * history may lack an acknowledged command (H4). No second history may start (H3). In the end the documented recovery must bring back every acknowledged command.
  */
 final class LostDisksScenario {
 
     /** How the cluster comes to have three voters. */
     private enum Origin {
         TOGETHER,
-        /** Node 3 starts after the first commands, so the first entries do not name its store. */
+        /** Node 3 starts late, and one node loses its disk around the first election. */
         LATE_MEMBER,
         /** Node 1 is the only initial member. */
         GROWN,
@@ -55,11 +51,7 @@ final class LostDisksScenario {
     private final int survivor;
 
     private final List<String> acknowledged = new ArrayList<>();
-    private final Set<Integer> informed = new TreeSet<>(); // nodes whose current store has heard of the history
-    private final Set<Integer> empty = new TreeSet<>(); // at their last check
-    private final Set<Integer> bootstrappers = new TreeSet<>(); // leaders that were elected with an empty log
     private Optional<String> history = Optional.empty();
-    private boolean hasSecondHistory;
 
     LostDisksScenario(long seed, Optional<Trace> trace) {
         draws = Draws.stream(seed, "lost disks scenario");
@@ -84,7 +76,7 @@ final class LostDisksScenario {
         form();
         cluster.expectLostMajority();
         cluster.perhapsStartClients();
-        for (int round = 2 + draws.nextInt(3); round > 0 && !hasSecondHistory; round--) {
+        for (int round = 2 + draws.nextInt(3); round > 0; round--) {
             loseDisks();
         }
         recover();
@@ -106,17 +98,14 @@ final class LostDisksScenario {
         if (explicit) {
             bootstrapExplicitly(1 + draws.nextInt(first));
         }
-        write(ALL.subList(0, first));
-        boolean losesLeader = origin == Origin.LATE_MEMBER && draws.nextBoolean();
-        if (losesLeader) {
-            loseLeaderWhileLateMemberCopies();
+        if (origin == Origin.LATE_MEMBER) {
+            startLateMember();
         }
-        for (int id = first + 1; id <= 3 && !losesLeader; id++) {
+        write(origin == Origin.GROWN ? List.of(1) : ALL);
+        for (int id = 2; id <= 3 && origin == Origin.GROWN; id++) {
             cluster.start(cluster.newStore(id, initialVoters()), levels);
-            if (origin == Origin.GROWN) {
-                MembershipChange change = MembershipChange.begin().addVoter(Plan.member(id));
-                cluster.retryUntilDone(node -> node.membership().ensure(change), numbers(ALL.subList(0, id)));
-            }
+            MembershipChange change = MembershipChange.begin().addVoter(Plan.member(id));
+            cluster.retryUntilDone(node -> node.membership().ensure(change), numbers(ALL.subList(0, id)));
         }
         if (origin == Origin.UPGRADED) {
             ALL.forEach(id -> cluster.start(cluster.storeOf(id), SupportedLevels.DEFAULT));
@@ -139,8 +128,10 @@ final class LostDisksScenario {
             cluster.advance(100 * MILLISECOND);
             cluster.kill(id);
         }
-        cluster.start(cluster.storeOf(1), SupportedLevels.BASELINE);
-        cluster.start(cluster.storeOf(2), SupportedLevels.BASELINE);
+        ALL.forEach(id -> cluster.start(cluster.storeOf(id), SupportedLevels.BASELINE));
+        cluster.awaitEntry(1, 1);
+        cluster.awaitEntry(2, 1);
+        cluster.kill(3);
         write(List.of(1, 2));
         for (int count = draws.nextInt(3); count > 0; count--) {
             var unused = cluster.awaitLeader(1, 2).node().propose(new byte[] {'?'});
@@ -150,21 +141,19 @@ final class LostDisksScenario {
         ALL.forEach(cluster::startIfStopped);
     }
 
-    /** Node 3 overtakes the follower, usually without reaching the entry that names its store. The two must then elect a leader. */
-    private void loseLeaderWhileLateMemberCopies() {
-        Instance leader = cluster.awaitLeader(1, 2);
-        int follower = 3 - leader.store().id();
-        long shared = leader.node().status().lastIndex();
-        cluster.kill(follower);
-        for (int count = 0; count < 8; count++) {
-            var unused = leader.node().propose(new byte[] {'?'});
+    /** No node may lead before node 3 has started. The wiped node may have voted, led or acknowledged the first entry by then. */
+    private void startLateMember() {
+        cluster.advance(draws.between(0, 5 * SECOND));
+        if (cluster.all().stream().anyMatch(each -> each.node().status().term() > 0)) {
+            throw new Violation("H3", "an election began before the last initial voter had started");
         }
         cluster.start(cluster.newStore(3, ALL), SupportedLevels.DEFAULT);
-        cluster.awaitEntry(3, shared + 1);
-        cluster.kill(leader.store().id());
-        cluster.startIfStopped(follower);
-        write(List.of(follower, 3));
-        cluster.startIfStopped(leader.store().id());
+        cluster.await(
+                "an election",
+                () -> cluster.all().stream().anyMatch(each -> each.node().status().term() > 0),
+                MILLISECOND / 2);
+        cluster.advance(draws.logUniform(MILLISECOND / 2, 200 * MILLISECOND));
+        cluster.start(cluster.newStore(1 + draws.nextInt(3), ALL), SupportedLevels.DEFAULT);
     }
 
     private List<Integer> initialVoters() {
@@ -184,7 +173,8 @@ final class LostDisksScenario {
 
     private static boolean knowsAllStores(Instance instance) {
         return instance.node().status().lastIndex() > 0
-                && !instance.node().health().has(RaftHealth.Kind.BOOTSTRAP_INCOMPLETE);
+                && instance.node().status().membership().learners().isEmpty()
+                && instance.node().health().problems().isEmpty();
     }
 
     private void write(List<Integer> ids) {
@@ -222,11 +212,6 @@ final class LostDisksScenario {
     private void wipe(int id) {
         boolean mustJoin = origin == Origin.GROWN && (id != 1 || !explicit);
         List<Integer> others = ALL.stream().filter(each -> each != id).toList();
-        informed.remove(id);
-        int other = 6 - survivor - id;
-        if (!explicit && !informed.contains(other) && cluster.run.tracker().hasEmptyLog(NodeId.of(other))) {
-            cluster.expectOtherHistories(); // only the survivor knows of the first history now
-        }
         cluster.start(
                 cluster.newStore(id, mustJoin || draws.chance(0.2) ? others : initialVoters()),
                 SupportedLevels.DEFAULT);
@@ -239,73 +224,21 @@ final class LostDisksScenario {
     private void watchUntil(BooleanSupplier condition, long maxNanos, long stepNanos) {
         for (long waited = 0; waited < maxNanos && !condition.getAsBoolean(); waited += stepNanos) {
             cluster.advance(stepNanos);
-            cluster.all().forEach(this::noteBootstrap);
             cluster.all().forEach(this::check);
-        }
-    }
-
-    private void noteBootstrap(Instance instance) {
-        int id = instance.store().id();
-        if (!instance.node().status().isLeader()) {
-            bootstrappers.remove(id);
-        } else if (empty.contains(id)) {
-            bootstrappers.add(id);
         }
     }
 
     private void check(Instance instance) {
         int id = instance.store().id();
-
         RaftStatus status = instance.node().status();
         Optional<String> own = instance.node().historyId();
-        if ((own.isPresent() && !own.equals(history)) || followsBootstrap(id, status)) {
-            onSecondHistory(id);
+        if (own.isPresent() && !own.equals(history)) {
+            throw new Violation("H3", "node " + id + " has the history " + own + " instead of " + history);
         } else if (status.isLeader()
                 && status.appliedIndex() == status.lastIndex()
                 && !instance.journal().containsAll(acknowledged)) {
             throw new Violation("H4", "node " + id + " leads with " + instance.journal() + " of " + acknowledged);
         }
-        if (status.lastIndex() == 0 && !hasSecondHistory && isInformed(instance.store())) {
-            informed.add(id);
-        }
-    }
-
-    /** A joining node follows any leader, so the news comes too late if the node has already voted for an empty candidate. */
-    private boolean isInformed(ScriptedRun.Store store) {
-        NodeId id = NodeId.of(store.id());
-        return cluster.run.informedStores().hasHeard(id)
-                && (store.initial().contains(id)
-                        || !cluster.run.informedStores().mayHaveVotedBefore(id));
-    }
-
-    /**
-     * A second history exists once a majority has its first entry. Its id shows only after the commit, and by then a node that was wiped
-     * again may have heard of the first history.
-     */
-    private boolean followsBootstrap(int id, RaftStatus status) {
-        if (status.lastIndex() == 0) {
-            empty.add(id);
-            return false;
-        }
-        return empty.remove(id)
-                && !status.isLeader()
-                && status.leader()
-                        .filter(leader ->
-                                bootstrappers.contains((int) leader.id().value()))
-                        .isPresent();
-    }
-
-    /** Two wiped nodes that have never heard of the survivor cannot tell that their cluster is not new. */
-    private void onSecondHistory(int id) {
-        if (explicit || (!informed.isEmpty() && !hasSecondHistory)) {
-            throw new Violation(
-                    "H3",
-                    "node " + id + " has a second history, although "
-                            + (explicit
-                                    ? "the bootstrap is explicit"
-                                    : "nodes " + informed + " had heard of the first"));
-        }
-        hasSecondHistory = true;
     }
 
     private void recover() {

@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.host;
 
+import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
+
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.coverage.OversizeCounter;
@@ -56,6 +58,7 @@ public final class HostRun {
         Optional<Violation> violation = Optional.empty();
         try {
             cluster.bootstrap();
+            perhapsWipeHost();
             cluster.settle();
             runEpisodes();
         } catch (RuntimeException | AssertionError e) {
@@ -76,6 +79,22 @@ public final class HostRun {
                 cluster.outcomes,
                 cluster.coverage,
                 violation);
+    }
+
+    /** Wipes a host around the first elections, unless it holds a group's only voter. It then creates its groups again. */
+    private void perhapsWipeHost() {
+        Draws draws = Draws.stream(cluster.plan.seed(), "early wipe");
+        SimulatedHost host = cluster.hosts.get(draws.nextInt(cluster.hosts.size()));
+        if (draws.chance(0.6) || cluster.groups.stream().anyMatch(group -> group.hosts.equals(List.of(host)))) {
+            return;
+        }
+        cluster.advance(draws.logUniform(ELECTION_TIMEOUT / 1000, 2 * ELECTION_TIMEOUT));
+        host.crash();
+        cluster.world.log(host, () -> "loses its disk");
+        host.replaceDisk();
+        host.start();
+        new Creations(cluster, host).run();
+        cluster.coverage.count(HostCounter.WIPES_IN_BOOTSTRAP);
     }
 
     private void runEpisodes() {

@@ -19,7 +19,9 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.OfflineStore;
 import io.balsa.raft.testkit.cluster.ScriptedRun.Store;
 import io.balsa.raft.testkit.coverage.Counter;
@@ -41,10 +43,10 @@ final class BootstrapTest {
 
     private static final int SEEDS = Integer.getInteger("lifecycle.seeds", 25);
     private static final List<Integer> ALL = List.of(1, 2, 3);
+    private static final MembershipChange ADD_TWO = MembershipChange.begin().addLearner(Plan.member(2));
 
     private final ScriptedRun cluster = ScriptedRun.unchecked(1, BootstrapTest::copyOneEntryAtATime);
     private boolean explicit;
-    private SupportedLevels levels = SupportedLevels.DEFAULT;
 
     private static void copyOneEntryAtATime(RaftConfig.Builder config) {
         config.pipelining(new PipelineConfig(1, 1))
@@ -94,7 +96,7 @@ final class BootstrapTest {
 
     @Test
     void aMemberThatStartsLateReplacesOneThatHasStopped() {
-        startEmpty(1, 2);
+        EmptySeat.startWithoutNodeThree(cluster);
         cluster.write("before", 1, 2);
         assertThat(node(1).health().has(Kind.BOOTSTRAP_INCOMPLETE)).isTrue();
         cluster.kill(2);
@@ -102,10 +104,6 @@ final class BootstrapTest {
 
         startEmpty(3);
         cluster.write("after", 1, 3);
-        cluster.advance(5 * SECOND);
-        assertThat(says(1, Kind.BOOTSTRAP_INCOMPLETE, "may not have reached node 2"))
-                .isTrue();
-
         cluster.startIfStopped(2);
         cluster.advance(5 * SECOND);
 
@@ -113,89 +111,30 @@ final class BootstrapTest {
         assertThat(node(3).health().has(Kind.BOOTSTRAP_INCOMPLETE)).isFalse();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"transfer", "demotion", "restart"})
-    void theWindowShowsUntilTheStoppedMemberHasReturned(String event) {
-        nameNodeThreeWithoutNodeTwo();
-
-        switch (event) {
-            case "transfer" -> cluster.retryUntilDone(node -> node.transferLeadership(3), 1);
-            case "demotion" -> change(MembershipChange.begin().demote(NodeId.of(2)), 1, 3);
-            default -> snapshotAndRestart(1, 3);
-        }
-
-        assertThat(leaderReportsTheWindow(1, 3)).isTrue();
-        cluster.startIfStopped(2);
-        assertThat(leaderReportsTheWindow(1, 2, 3)).isFalse();
-    }
-
-    @ParameterizedTest(name = "from application level {0}")
-    @ValueSource(ints = {1, 2})
-    void aClosedWindowStaysClosedUnderLaterLeaders(int application) {
-        levels = new SupportedLevels(Levels.LATEST_LIBRARY, application, application);
-        nameNodeThreeWithoutNodeTwo();
-        snapshotAndRestart(1, 3);
-        assertThat(leaderReportsTheWindow(1, 3)).isTrue();
-        start(cluster.storeOf(2));
-        cluster.advance(5 * SECOND);
-
-        cluster.kill(2);
-        snapshotAndRestart(1, 3);
-
-        assertThat(leaderReportsTheWindow(1, 3)).isFalse();
-    }
-
     @Test
-    void theWindowOfAForcedMembershipShowsUnderLaterLeaders() {
+    void aForcedMembershipWaitsForAllItsVotersAndThenToleratesAFailure() {
         startEmpty(1, 2, 3);
         cluster.write("kept", 1, 2, 3);
-        cluster.advance(SECOND);
         Store survivor = cluster.get(1).store();
         cluster.killAll();
         OfflineStore.on(survivor.disk()).forceMembership(survivor.initial());
+
         start(survivor);
         startEmpty(2);
-        cluster.write("recovered", 1, 2);
-        cluster.kill(2);
+        cluster.advance(10 * SECOND);
+        assertThat(says(1, Kind.AWAITS_MEMBERS, "it waits for node 3.")).isTrue();
         startEmpty(3);
-        cluster.write("without node 2", 1, 3);
-        cluster.advance(5 * SECOND);
-
-        snapshotAndRestart(1, 3);
-
-        assertThat(leaderReportsTheWindow(1, 3)).isTrue();
-        cluster.startIfStopped(2);
-        assertThat(leaderReportsTheWindow(1, 2, 3)).isFalse();
-    }
-
-    private void nameNodeThreeWithoutNodeTwo() {
-        startEmpty(1, 2);
-        cluster.write("before", 1, 2);
-        cluster.kill(2);
-        startEmpty(3);
-        cluster.write("after", 1, 3);
+        cluster.write("recovered", 1, 2, 3);
         cluster.advance(SECOND);
-    }
+        cluster.kill(1);
 
-    private void change(MembershipChange change, int... ids) {
-        cluster.retryUntilDone(node -> node.membership().change(change), ids);
-    }
-
-    private void snapshotAndRestart(int... ids) {
-        IntStream.of(ids)
-                .forEach(id -> cluster.awaitDone(node(id).snapshots().trigger()).join());
-        IntStream.of(ids).forEach(cluster::restart);
-    }
-
-    private boolean leaderReportsTheWindow(int... running) {
-        cluster.awaitLeader(running);
-        cluster.advance(5 * SECOND);
-        return cluster.awaitLeader(running).node().health().has(Kind.BOOTSTRAP_INCOMPLETE);
+        cluster.write("without node 1", 2, 3);
+        assertThat(cluster.get(3).journal()).contains("kept", "recovered");
     }
 
     @Test
     void aStoreThatItsLogDoesNotNameWaitsForALeader() {
-        startEmpty(1, 2);
+        EmptySeat.startWithoutNodeThree(cluster);
         cluster.write("before", 1, 2);
         startEmpty(3);
         cluster.awaitEntry(3, 1);
@@ -209,18 +148,13 @@ final class BootstrapTest {
         assertThat(says(3, Kind.CANNOT_VOTE, "that node 1, for")).isTrue();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aLateMemberThatIsAheadOfTheOtherVoterLeads(boolean otherIsEmpty) {
-        startEmpty(1, 2);
-        cluster.await(
-                "a leader", () -> cluster.server(1).leads() || cluster.server(2).leads(), MILLISECOND / 10);
+    @Test
+    void aLateMemberThatIsAheadOfTheOtherVoterLeads() {
+        EmptySeat.startWithoutNodeThree(cluster);
+        cluster.write("before", 1, 2);
         int leader = cluster.awaitLeader(1, 2).store().id();
         int other = 3 - leader;
-        if (!otherIsEmpty) {
-            cluster.write("before", 1, 2);
-        }
-        long shared = otherIsEmpty ? 0 : node(leader).status().lastIndex();
+        long shared = node(leader).status().lastIndex();
         cluster.kill(other);
         for (int count = 0; count < 8; count++) {
             var unused = node(leader).propose(new byte[] {'?'});
@@ -298,10 +232,9 @@ final class BootstrapTest {
                 .allMatch(id -> node(id).status().lastIndex() == 0 && says(id, Kind.CANNOT_VOTE, history));
     }
 
-    /** In these seeds, an empty candidate asks a joining node that has heard of the survivor. */
     @ParameterizedTest
     @ValueSource(longs = {5, 26})
-    void theLastCopySurvivesWipedNodesThatJoin(long seed) {
+    void theLastCopySurvivesSomeWipes(long seed) {
         Coverage coverage = new Coverage();
 
         new LostDisksScenario(seed, Optional.empty()).run(coverage);
@@ -320,7 +253,7 @@ final class BootstrapTest {
             case "the initial members" -> start(withMembers(2, ALL));
             default -> {}
         }
-        startEmpty(3);
+        startEmpty(1, 3);
         cluster.advance(15 * SECOND);
 
         assertThat(node(3).status().lastIndex()).isZero();
@@ -331,8 +264,9 @@ final class BootstrapTest {
         leaveEvidenceOnJoiningNodeTwo();
         cluster.restart(2);
 
-        startEmpty(1, 3);
-        cluster.write("second history", 1, 2, 3);
+        start(cluster.newStore(1, List.of(1)));
+        cluster.retryUntilDone(node -> node.membership().ensure(ADD_TWO), 1);
+        cluster.write("second history", 1, 2);
 
         assertThat(node(2).historyId()).isEqualTo(node(1).historyId());
     }
@@ -367,12 +301,10 @@ final class BootstrapTest {
 
         cluster.advance(15 * SECOND);
 
-        assertThat(node(1).health().problems())
-                .filteredOn(problem -> problem.kind() == Kind.NO_LEADER)
-                .singleElement()
-                .satisfies(problem -> assertThat(problem.sentence())
-                        .contains("lacked the votes of", "if the cluster is new, run 'bootstrap'")
-                        .doesNotContain("down"));
+        assertThat(says(1, Kind.AWAITS_MEMBERS, "it waits for node 2 and node 3."))
+                .isTrue();
+        assertThat(says(1, Kind.AWAITS_MEMBERS, "if the cluster is new, run 'bootstrap'"))
+                .isTrue();
     }
 
     @Test
@@ -408,8 +340,8 @@ final class BootstrapTest {
         leaveEvidenceOnNodeTwo();
         Store informed = cluster.get(2).store();
         cluster.killAll();
-        startEmpty(1, 3);
-        cluster.write("second history", 1, 3);
+        startEmpty(1, 2, 3);
+        cluster.write("second history", 1, 2, 3);
 
         start(informed);
         cluster.advance(5 * SECOND);
@@ -677,7 +609,15 @@ final class BootstrapTest {
     @Test
     void anEmptyStoreThatHasATermTakesACorrectedListAndKeepsItsEvidence() {
         String history = leaveEvidenceOnNodeTwo();
-        assertThat(node(2).status().term()).isPositive();
+        Store store = cluster.get(2).store();
+        NodeIdentity identity = node(2).identity();
+        cluster.kill(2);
+        try (FileStorage storage = FileStorage.builder(store.disk()).build()) {
+            storage.open(identity, store.initial());
+            storage.writeHardState(new HardState(5, Optional.empty()));
+            storage.sync();
+        }
+        start(store);
 
         start(withMembers(2, List.of(2)));
         cluster.advance(5 * SECOND);
@@ -688,7 +628,7 @@ final class BootstrapTest {
 
     @Test
     void aStoreWithEntriesRefusesAnotherMemberList() {
-        startEmpty(1, 2);
+        startEmpty(1, 2, 3);
         cluster.awaitEntry(2, 1);
         cluster.advance(30 * MILLISECOND);
         Store other = withMembers(2, List.of(2));
@@ -765,7 +705,7 @@ final class BootstrapTest {
 
     private void start(Store store) {
         cluster.explicitBootstrap(explicit);
-        cluster.start(store, levels);
+        cluster.start(store, SupportedLevels.DEFAULT);
     }
 
     private RaftNode node(int id) {

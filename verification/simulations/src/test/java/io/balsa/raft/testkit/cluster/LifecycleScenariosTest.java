@@ -67,10 +67,10 @@ final class LifecycleScenariosTest {
     }
 
     @Test
-    void aNewClusterHasLibraryLevel6WhateverItsApplicationLevel() {
+    void aNewClusterHasTheLatestLibraryLevelWhateverItsApplicationLevel() {
         bootstrap(new SupportedLevels(Levels.LATEST_LIBRARY, /* minApplication= */ 3, /* maxApplication= */ 4));
 
-        assertThat(status(1).active()).isEqualTo(new Levels(6, 3));
+        assertThat(status(1).active()).isEqualTo(new Levels(Levels.LATEST_LIBRARY, 3));
     }
 
     @Test

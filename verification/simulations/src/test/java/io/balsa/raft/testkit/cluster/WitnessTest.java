@@ -101,9 +101,8 @@ class WitnessTest {
     void awaitsUnknownVoters() {
         ScriptedRun script = ScriptedRun.unchecked(1, config -> {});
         script.server(4).runAsWitness(true);
-        for (int id : List.of(1, 2, 4)) {
-            script.start(script.newStore(id, List.of(1, 2, 3)), SupportedLevels.DEFAULT);
-        }
+        EmptySeat.startWithoutNodeThree(script);
+        script.start(script.newStore(4, List.of(1, 2, 3)), SupportedLevels.DEFAULT);
         script.write("first", 1, 2);
         RaftNode leader = script.awaitLeader(1, 2).node();
 
