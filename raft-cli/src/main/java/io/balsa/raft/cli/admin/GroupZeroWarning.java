@@ -3,6 +3,7 @@ package io.balsa.raft.cli.admin;
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.Output;
 import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.remote.admin.HostClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import java.net.URI;
@@ -33,6 +34,17 @@ final class GroupZeroWarning {
         output.print(json, named);
         output.warn("this covered only group 0, and none of the hosts' other groups; use --group N"
                 + (output.command().findOption("--all-groups") == null ? "" : " or --all-groups"));
+    }
+
+    /** Whether the command named no group, and this server is a host that has more than group 0. */
+    static boolean leavesOutGroups(ClusterOptions options, URI server) {
+        return !options.namesGroup()
+                && namesHosts(options)
+                && !options.client()
+                        .host(server)
+                        .groups(HostClient.Filter.ALL, 1, 1)
+                        .path("groups")
+                        .isEmpty();
     }
 
     /** The first server that answers decides. */

@@ -231,13 +231,30 @@ class ClusterBackupTest {
         eventually().until(() -> hosts.leader(1).status().appliedIndex() > 0);
 
         for (String command :
-                List.of("snapshot", "backup " + directory, "upgrade", "features", "members", "prioritize 1 5")) {
+                List.of("snapshot", "upgrade", "features", "members", "prioritize 1 5")) {
             Result printed = run(0, command + hosts.cluster(1));
             assertThat(printed.out()).startsWith("group 0: ");
             assertThat(printed.err()).contains("only group 0");
         }
         assertThat(run(0, "features --json" + hosts.cluster(1)).out()).startsWith("{\"group\":0,\"active\":");
         assertThat(run(0, "features --group 0" + hosts.cluster(1)).err()).isEmpty();
+    }
+
+    @Test
+    void aBackupThatNamesNoGroupFailsOnceItLeavesOneOut() {
+        hosts.start(1);
+        hosts.createRange(0, 0, 1);
+        eventually().until(() -> hosts.leader(0).status().appliedIndex() > 0);
+        assertThat(run(0, "backup " + directory + "-whole" + hosts.cluster(1)).out())
+                .startsWith("group 0: ");
+
+        hosts.createRange(1, 1, 1);
+
+        assertThat(run(1, "backup " + directory + "-part" + hosts.cluster(1)).err())
+                .contains("lacks the host's other groups");
+        assertThat(run(0, "backup --group 0 " + directory + "-named" + hosts.cluster(1))
+                        .err())
+                .isEmpty();
     }
 
     @Test
