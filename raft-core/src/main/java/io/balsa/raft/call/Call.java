@@ -85,6 +85,7 @@ public final class Call {
     private final long timeIndex;
     private final @Nullable Runnable onProgress;
     private final Consumer<String> onLoss;
+    private final Cancellation cancellation;
 
     private Call(
             Kind kind,
@@ -94,7 +95,8 @@ public final class Call {
             boolean forked,
             long timeIndex,
             @Nullable Runnable onProgress,
-            Consumer<String> onLoss) {
+            Consumer<String> onLoss,
+            Cancellation cancellation) {
         this.kind = kind;
         this.entryLevel = entryLevel;
         this.format = format;
@@ -103,12 +105,13 @@ public final class Call {
         this.timeIndex = timeIndex;
         this.onProgress = onProgress;
         this.onLoss = onLoss;
+        this.cancellation = cancellation;
     }
 
     /** A call on a state that has this format, and the format's library level. */
     public static Call of(Kind kind, ValueFormat format, int applicationLevel) {
         int entryLevel = kind.followsEntryRules() ? format.libraryLevel() : NO_LEVEL;
-        return new Call(kind, entryLevel, format, applicationLevel, false, 0, null, UNOBSERVED);
+        return new Call(kind, entryLevel, format, applicationLevel, false, 0, null, UNOBSERVED, Cancellation.NEVER);
     }
 
     /** A command at this library level, with the level's default format and no application level. */
@@ -122,39 +125,48 @@ public final class Call {
     }
 
     public Call withApplicationLevel(int level) {
-        return new Call(kind, entryLevel, format, level, forked, timeIndex, onProgress, onLoss);
+        return new Call(kind, entryLevel, format, level, forked, timeIndex, onProgress, onLoss, cancellation);
     }
 
     /** This call on a state whose history {@linkplain #isForked is forked}, or is not. */
     public Call withForked(boolean isForked) {
-        return new Call(kind, entryLevel, format, applicationLevel, isForked, timeIndex, onProgress, onLoss);
+        return new Call(
+                kind, entryLevel, format, applicationLevel, isForked, timeIndex, onProgress, onLoss, cancellation);
     }
 
     /** This call with another format and {@link #stateLevel}. The {@link #entryLevel} stays. */
     public Call withFormat(ValueFormat other) {
-        return new Call(kind, entryLevel, other, applicationLevel, forked, timeIndex, onProgress, onLoss);
+        return new Call(kind, entryLevel, other, applicationLevel, forked, timeIndex, onProgress, onLoss, cancellation);
     }
 
     /** The call of the time entry at this index, on the same state as this command. */
     public Call atTimeEntry(long index) {
-        return new Call(Kind.TIME, entryLevel, format, applicationLevel, forked, index, onProgress, onLoss);
+        return new Call(
+                Kind.TIME, entryLevel, format, applicationLevel, forked, index, onProgress, onLoss, Cancellation.NEVER);
     }
 
     /** A restore within this call. A command or a snapshot that calls {@code restore} itself stays what it is. */
     public Call restoring() {
         return isBesideState()
-                ? new Call(Kind.RESTORE, NO_LEVEL, format, applicationLevel, forked, 0, onProgress, onLoss)
+                ? new Call(
+                        Kind.RESTORE, NO_LEVEL, format, applicationLevel, forked, 0, onProgress, onLoss, Cancellation.NEVER)
                 : this;
     }
 
     /** This call with an observer of {@link #reportProgress}, which must not throw. */
     public Call reportingTo(Runnable observer) {
-        return new Call(kind, entryLevel, format, applicationLevel, forked, timeIndex, observer, onLoss);
+        return new Call(kind, entryLevel, format, applicationLevel, forked, timeIndex, observer, onLoss, cancellation);
     }
 
     /** This call with an observer of {@link #onLoss}, which must not throw. */
     public Call reportingLossTo(Consumer<String> observer) {
-        return new Call(kind, entryLevel, format, applicationLevel, forked, timeIndex, onProgress, observer);
+        return new Call(
+                kind, entryLevel, format, applicationLevel, forked, timeIndex, onProgress, observer, cancellation);
+    }
+
+    /** This call as one run of a caller's query. */
+    public Call stoppedBy(Cancellation run) {
+        return new Call(kind, entryLevel, format, applicationLevel, forked, timeIndex, onProgress, onLoss, run);
     }
 
     // --- entering ---
@@ -248,6 +260,11 @@ public final class Call {
     /** The index of the time entry, which distinguishes two calls of {@code advance} with the same log time. */
     public long timeIndex() {
         return timeIndex;
+    }
+
+    /** Whether the stores must stop reading for this call. */
+    public Cancellation cancellation() {
+        return cancellation;
     }
 
     /** Shows that this thread's restore advances while it reads no snapshot bytes, so that the node reports no stall. */

@@ -13,6 +13,7 @@ import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.feature.watch.WatchedQuery;
 import io.balsa.raft.runtime.machine.Application;
+import io.balsa.raft.runtime.read.CallerQuery;
 import io.balsa.raft.runtime.read.EncodedQuery;
 import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.runtime.request.DeferredWakeups;
@@ -26,7 +27,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +71,10 @@ record NodeRequests(
     <T> CompletableFuture<T> read(ReadPolicy policy, long minIndex, Supplier<T> query) {
         Objects.requireNonNull(policy, "policy");
         Objects.requireNonNull(query, "query");
-        return submitRead(policy, minIndex, index -> lifecycle.application().read(query));
+        return submitRead(
+                policy,
+                minIndex,
+                (index, isAbandoned) -> lifecycle.application().read(query, isAbandoned));
     }
 
     CompletableFuture<byte[]> query(ReadPolicy policy, long minIndex, byte[] query) {
@@ -91,7 +94,7 @@ record NodeRequests(
                 watched, digest, deadlineAfter(maxWait), byte[]::clone, known.clone(), completion.forCaller()));
     }
 
-    <T> CompletableFuture<T> submitRead(ReadPolicy policy, long minIndex, LongFunction<T> query) {
+    <T> CompletableFuture<T> submitRead(ReadPolicy policy, long minIndex, CallerQuery<T> query) {
         return admission.read(policy, minIndex, query, completion);
     }
 

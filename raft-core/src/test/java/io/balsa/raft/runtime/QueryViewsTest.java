@@ -261,13 +261,14 @@ final class QueryViewsTest {
     }
 
     @Test
-    void queryRunsAgainIfItsLeaseExpiresMeanwhile() {
+    void queryRunsOnceEvenIfItOutlastsItsLease() {
         database(leader).duringNextQuery = () -> {
             cluster.advance(Duration.ofSeconds(1));
             add(2);
         };
 
-        assertThat(answer(leader, ReadPolicy.LEASE)).isCompletedWithValue(3L);
+        assertThat(answer(leader, ReadPolicy.LEASE)).isCompletedWithValue(1L);
+        assertThat(database(leader).queryLevels).hasSize(1);
     }
 
     @Test

@@ -3,7 +3,10 @@ package io.balsa.raft.rocksdb;
 import java.util.Optional;
 import org.rocksdb.RocksDBException;
 
-/** Reads the application's keys. Valid only during the call that receives it, and on that thread. */
+/**
+ * Reads the application's keys. Valid only during the call that receives it, and on that thread. Once no caller waits for a query, its next
+ * read throws a {@link java.util.concurrent.CancellationException}.
+ */
 public interface RocksView {
 
     /** Receives the entries of a scan. */

@@ -1,5 +1,7 @@
 package io.balsa.raft.rocksdb;
 
+import io.balsa.raft.call.Call;
+import io.balsa.raft.call.Cancellation;
 import io.balsa.raft.rocksdb.RocksStateMachine.Query;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +82,7 @@ final class SnapshotReaders implements AutoCloseable {
     private final class View implements RocksView {
 
         private final Thread owner = Thread.currentThread();
+        private final Cancellation cancellation = Call.current().cancellation();
         private final ReadOptions options;
         private @Nullable RocksDBException corruption;
         private boolean ended;
@@ -126,6 +129,7 @@ final class SnapshotReaders implements AutoCloseable {
                 tuning.seek(iterator, first);
                 while (iterator.isValid() && visitor.visit(iterator.key(), iterator.value())) {
                     requireOpen();
+                    cancellation.check();
                     iterator.next();
                 }
                 iterator.status();
@@ -147,6 +151,7 @@ final class SnapshotReaders implements AutoCloseable {
                         "a view is valid only during the call that receives it, on that thread");
             }
             requireOpen();
+            cancellation.check();
         }
     }
 }

@@ -1,9 +1,12 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.call.Call;
+import io.balsa.raft.call.Cancellation;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection.Extent;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection.Guard;
 import io.balsa.raft.sqlite.jdbc.LocalFaults;
+import io.balsa.raft.sqlite.jdbc.QueryTimer;
 import io.balsa.raft.sqlite.jdbc.SqlStatement;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
 import io.balsa.raft.sqlite.rules.Hazard;
@@ -31,11 +34,14 @@ final class ReadConnection implements AutoCloseable {
     static final String INTERRUPTED = "it was closed, restored or migrated during the query";
 
     private static final Set<String> READS = Set.of("SELECT", "WITH", "VALUES");
-    private static final int INSTRUCTIONS_PER_POLL = 10_000;
+    private static final int INSTRUCTIONS_PER_POLL = 1_000;
 
     private final Path file;
     private final SqliteCommands commands;
     private final @Nullable BooleanSupplier isInterrupted; // null if commands wait for the queries
+    private final QueryTimer timer = new QueryTimer();
+    private final Guard rules = new QueryRules();
+    private Cancellation cancellation = Cancellation.NEVER; // of the running query
     private @Nullable GuardedConnection db;
     private boolean running;
     private boolean reusable;
@@ -63,13 +69,15 @@ final class ReadConnection implements AutoCloseable {
         db = connection;
         running = true;
         reusable = true;
+        cancellation = Call.current().cancellation();
         try {
-            return connection.run(this::admit, query::run);
+            return connection.run(rules, query::run);
         } catch (SQLException e) {
             reusable = false; // the error may have ended the transaction
             throw e;
         } finally {
             running = false;
+            cancellation = Cancellation.NEVER;
             endTransaction(connection);
         }
     }
@@ -80,9 +88,7 @@ final class ReadConnection implements AutoCloseable {
         GuardedConnection opened = new GuardedConnection(file.toUri().toString(), config);
         try {
             Sqlite.execute(opened, "PRAGMA synchronous = NORMAL");
-            if (isInterrupted != null) {
-                ProgressHandler.setHandler(opened, INSTRUCTIONS_PER_POLL, new Interruption(isInterrupted));
-            }
+            ProgressHandler.setHandler(opened, INSTRUCTIONS_PER_POLL, new Interruption());
             new TimeFunction().defineIfTimed(opened, commands);
             opened.run(new WithoutFileSettings(opened), connection -> {
                 commands.configure(connection);
@@ -98,7 +104,8 @@ final class ReadConnection implements AutoCloseable {
     }
 
     private String admit(String sql, Extent extent) throws SQLException {
-        if (isInterrupted != null && isInterrupted.getAsBoolean()) {
+        cancellation.check();
+        if (isInterrupted()) {
             throw new SQLException(INTERRUPTED);
         }
         if (extent == Extent.FIRST_STATEMENT && sql.regionMatches(true, 0, "SELECT ", 0, "SELECT ".length())) {
@@ -146,18 +153,30 @@ final class ReadConnection implements AutoCloseable {
         }
     }
 
+    private boolean isInterrupted() {
+        return isInterrupted != null && isInterrupted.getAsBoolean();
+    }
+
     /** Unlike {@code sqlite3_interrupt}, it is safe while the connection closes, and also stops a statement that begins later. */
-    private static final class Interruption extends ProgressHandler {
-
-        private final BooleanSupplier isInterrupted;
-
-        Interruption(BooleanSupplier isInterrupted) {
-            this.isInterrupted = isInterrupted;
-        }
+    private final class Interruption extends ProgressHandler {
 
         @Override
         protected int progress() {
-            return isInterrupted.getAsBoolean() ? 1 : 0;
+            return isInterrupted() || cancellation.isRequested() || timer.isOverdue() ? 1 : 0;
+        }
+    }
+
+    private final class QueryRules implements Guard {
+
+        @Override
+        public String admit(String sql, Extent extent) throws SQLException {
+            return ReadConnection.this.admit(sql, extent);
+        }
+
+        /** An entry or a snapshot may query the database too, and must not depend on a clock. */
+        @Override
+        public @Nullable QueryTimer timer() {
+            return Call.current().isBesideState() ? timer : null;
         }
     }
 

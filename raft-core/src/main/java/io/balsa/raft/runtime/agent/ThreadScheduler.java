@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public record ThreadScheduler(String prefix, IdleStrategy idleStrategy, ContextLoader loader)
         implements AgentScheduler {
 
+    private static final ThreadShare SLOW_QUERIES = new ThreadShare(SharedThreads.SLOW_QUERIES);
+
     private static final int SPINS = 20_000; // some ten microseconds up to a hundred
 
     private static final int MAX_LENT_CYCLES = 2;
@@ -44,7 +46,8 @@ public record ThreadScheduler(String prefix, IdleStrategy idleStrategy, ContextL
 
     @Override
     public Optional<QueryThreads> queryThreads() {
-        return Optional.of(new QueryThreads(loader.on(SharedThreads.QUERIES), SharedThreads.QUERIES_PER_REPLICA));
+        return Optional.of(
+                new QueryThreads(loader.on(SharedThreads.QUERIES), SharedThreads.QUERIES_PER_REPLICA, SLOW_QUERIES));
     }
 
     private static final class Runner implements Runnable, Handle {

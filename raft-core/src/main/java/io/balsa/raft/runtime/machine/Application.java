@@ -17,6 +17,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.call.Call;
 import io.balsa.raft.call.Call.Kind;
+import io.balsa.raft.call.Cancellation;
 import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.snapshot.FileSet;
@@ -32,6 +33,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -82,8 +84,8 @@ public final class Application {
             this.call = call;
         }
 
-        public byte[] query(byte[] bytes) {
-            return answerIn(call, handler, bytes);
+        public byte[] query(byte[] bytes, BooleanSupplier isAbandoned) {
+            return runQuery(call, isAbandoned, () -> answerInRead(handler, bytes));
         }
     }
 
@@ -305,21 +307,23 @@ public final class Application {
 
     // --- reads ---
 
-    /** Runs a caller's own code on the applied state. */
-    public <T> T read(Supplier<T> code) {
-        return query.run(code);
+    /** Runs a caller's own code on the applied state. Its reads of rows throw once it is abandoned. */
+    public <T> T read(Supplier<T> code, BooleanSupplier isAbandoned) {
+        return runQuery(query, isAbandoned, code);
     }
 
     /** Runs an encoded query on the applied state, and returns a copy of the answer. */
-    public byte[] query(QueryHandler handler, byte[] bytes) {
-        return answerIn(query, handler, bytes);
+    public byte[] query(QueryHandler handler, byte[] bytes, BooleanSupplier isAbandoned) {
+        return read(() -> answerInRead(handler, bytes), isAbandoned);
     }
 
-    private static byte[] answerIn(Call call, QueryHandler handler, byte[] bytes) {
-        Call outer = call.enter();
+    private static <T> T runQuery(Call call, BooleanSupplier isAbandoned, Supplier<T> code) {
+        Cancellation cancellation = new Cancellation(isAbandoned);
+        Call outer = call.stoppedBy(cancellation).enter();
         try {
-            return answerInRead(handler, bytes);
+            return code.get();
         } finally {
+            cancellation.onReturned();
             Call.leave(outer);
         }
     }
@@ -364,7 +368,7 @@ public final class Application {
     /** Asks the database for its trial; empty if it needs none. */
     public Optional<Trial> levelTrial(int from, ValueFormat format, Levels next) {
         Call change = changeTo(format, next);
-        return read(() -> database().levelTrial(from, next.application()))
+        return query.run(() -> database().levelTrial(from, next.application()))
                 .map(work -> new Trial(() -> runIn(change, work), work instanceof UnpausedTrial));
     }
 

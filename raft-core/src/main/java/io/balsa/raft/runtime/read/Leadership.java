@@ -57,7 +57,7 @@ public final class Leadership {
         retryRead.accept(read);
     }
 
-    /** A leader lease (section 6.4.1). Checked after the query, because the thread may have paused before it. */
+    /** A leader lease (section 6.4.1). Checked after a query on the apply thread, or once a query has taken its view. */
     public record Lease(Leadership leadership, long term, long untilNanos) {
 
         public boolean holds() {

@@ -14,6 +14,7 @@ import io.balsa.raft.runtime.state.Quarantine;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -213,17 +214,24 @@ final class QueryViews {
             this.lease = lease;
         }
 
+        /** The view holds the read index and only committed entries, so the lease need not outlast the query. */
         @Override
-        public void run() {
-            if (read.future().isDone()) {
+        public void run(QueryRunners.Turn turn) {
+            if (isAbandoned()) {
                 read.onDone().run();
                 return;
             }
-            View view = leaseHolds() ? viewAt(index) : null;
-            if (view != null
-                    && read.serveIf(due -> runOn(view), () -> isValid(view) && leaseHolds(), index, completer)) {
-                lease.ifPresent(held -> seams.probe().onLeaseRead(index));
-            } else if (stopped) {
+            View view = viewAt(index);
+            if (view == null || !leaseHolds() || !serve(view, turn)) {
+                retry(turn);
+            }
+        }
+
+        private void retry(QueryRunners.Turn turn) {
+            if (turn.isDisplaced() && Objects.requireNonNull(runners).postpone(this)) {
+                return;
+            }
+            if (stopped) {
                 abort();
             } else if (leaseHolds()) {
                 reads.readAt(index, List.of(read), lease);
@@ -236,12 +244,24 @@ final class QueryViews {
             return lease.isEmpty() || lease.get().holds();
         }
 
-        private T runOn(View view) {
+        @Override
+        public boolean isAbandoned() {
+            return read.future().isDone();
+        }
+
+        private boolean serve(View view, QueryRunners.Turn turn) {
+            lease.ifPresent(held -> seams.probe().onLeaseRead(index));
+            return read.serveIf(due -> runOn(view, turn), () -> isValid(view) && !turn.isDisplaced(), index, completer);
+        }
+
+        /** A query may take the exception that stops it for corruption, so such a failure is not reported. */
+        private T runOn(View view, QueryRunners.Turn turn) {
             EncodedQuery<T> query = Objects.requireNonNull(read.encoded());
+            CompletableFuture<T> future = read.future();
             try {
-                return query.runOn(view.state);
+                return query.runOn(view.state, () -> future.isDone() || turn.onRead());
             } catch (RuntimeException e) {
-                if (Corruption.in(e).isPresent()) {
+                if (!isAbandoned() && !turn.isDisplaced() && Corruption.in(e).isPresent()) {
                     apply.execute(() -> reportCorruption(view, e));
                 }
                 throw e;

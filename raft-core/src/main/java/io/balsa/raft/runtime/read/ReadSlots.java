@@ -78,7 +78,7 @@ public final class ReadSlots {
             STARTED.setRelease(this, true); // only a hint, so it needs no fence
         }
 
-        /** Whether the query has begun to run, after which cancelling saves no work. */
+        /** Whether the query has begun to run, after which a retry elsewhere would repeat its work. */
         public boolean hasStarted() {
             return started;
         }

@@ -92,7 +92,7 @@ public final class Reads {
 
     /**
      * Serves each read of a batch once both {@code index} and its own minimum index are applied. A lease, if given,
-     * must still hold after each query.
+     * must still hold after each query, or once the query has taken its view.
      */
     public void readAt(long index, List<PendingRead<?>> batch, Optional<Leadership.Lease> lease) {
         if (pending.put(index, batch, lease)) {

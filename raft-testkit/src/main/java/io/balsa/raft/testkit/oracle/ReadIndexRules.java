@@ -90,7 +90,7 @@ final class ReadIndexRules {
         }
     }
 
-    /** Checks a lease read, after the node has read the state machine and found its lease still valid. */
+    /** Checks a lease read, after the node has read the state machine or taken a view, and found its lease still valid. */
     void onLeaseRead(ServerView view, long index) {
         if (view.leaseTerm == 0) {
             throw new Violation("R3", view.id + " serves a read by a lease that it never had");

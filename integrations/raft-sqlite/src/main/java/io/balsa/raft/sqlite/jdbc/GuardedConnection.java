@@ -64,6 +64,11 @@ public final class GuardedConnection extends JDBC4Connection {
             return false;
         }
 
+        /** What enforces the statements' query timeouts; null if no clock may end a statement. */
+        default @Nullable QueryTimer timer() {
+            return null;
+        }
+
         /** Called with an error before the application gets it. */
         default void failed(SQLException failure) {}
 
@@ -81,7 +86,7 @@ public final class GuardedConnection extends JDBC4Connection {
     }
 
     @FunctionalInterface
-    private interface JdbcCall<T> {
+    interface JdbcCall<T> {
         T run() throws SQLException;
     }
 
@@ -269,6 +274,7 @@ public final class GuardedConnection extends JDBC4Connection {
         private final CoreStatement statement;
         private final CoreResultSet rows;
         private boolean listed;
+        private QueryTimer.@Nullable Execution timed; // the last execution, if it has a timeout
 
         Cursor(CoreStatement statement, CoreResultSet rows) {
             this.statement = statement;
@@ -285,6 +291,17 @@ public final class GuardedConnection extends JDBC4Connection {
                 cursors.add(this);
             }
             return admit(sql, extent);
+        }
+
+        <T> T execute(int timeoutSeconds, JdbcCall<T> execution) throws SQLException {
+            QueryTimer timer = timeoutSeconds == 0 || guard == null ? null : guard.timer();
+            timed = timer == null ? null : timer.start(timeoutSeconds);
+            return timed == null ? execution.run() : timed.step(execution);
+        }
+
+        @Nullable
+        ResultSet withTimeout(@Nullable ResultSet result) {
+            return result == null || timed == null ? result : timed.timed(result);
         }
 
         void forget() {
@@ -372,8 +389,13 @@ public final class GuardedConnection extends JDBC4Connection {
         }
 
         @Override
+        protected <T> T withConnectionTimeout(SQLCallable<T> execution) throws SQLException {
+            return cursor.execute(getQueryTimeout(), () -> super.withConnectionTimeout(execution));
+        }
+
+        @Override
         public @Nullable ResultSet getResultSet() throws SQLException {
-            return watchRows(super.getResultSet(), this, sql);
+            return watchRows(cursor.withTimeout(super.getResultSet()), this, sql);
         }
 
         @Override
@@ -444,8 +466,13 @@ public final class GuardedConnection extends JDBC4Connection {
         }
 
         @Override
+        protected <T> T withConnectionTimeout(SQLCallable<T> execution) throws SQLException {
+            return cursor.execute(getQueryTimeout(), () -> super.withConnectionTimeout(execution));
+        }
+
+        @Override
         public @Nullable ResultSet getResultSet() throws SQLException {
-            return watchRows(use(super::getResultSet), this, sql);
+            return watchRows(cursor.withTimeout(use(super::getResultSet)), this, sql);
         }
 
         @Override

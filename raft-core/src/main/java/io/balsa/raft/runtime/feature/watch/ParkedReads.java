@@ -209,8 +209,9 @@ public final class ParkedReads implements Watches {
         evaluated.remove(topic);
         evaluated.add(topic);
         topic.index = index;
-        Evaluation result = run(application, topic.query);
-        if (result.failure != null && awaitsRebuild.test(result.failure)) {
+        Watchers watchers = new Watchers(topic);
+        Evaluation result = run(application, topic.query, watchers);
+        if (result.failure != null && !watchers.haveLeft() && awaitsRebuild.test(result.failure)) {
             defer(topic, result.failure);
             return null;
         }
@@ -242,12 +243,12 @@ public final class ParkedReads implements Watches {
         }
     }
 
-    private Evaluation run(Application application, WatchedQuery query) {
+    private Evaluation run(Application application, WatchedQuery query, Watchers watchers) {
         try {
             if (digester == null) {
                 digester = Watch.newDigester();
             }
-            byte[] answer = query.evaluate(application);
+            byte[] answer = query.evaluate(application, watchers::haveLeft);
             return new Evaluation(answer, digester.digest(answer), null);
         } catch (Throwable e) { // fails only the watches of this query
             return new Evaluation(new byte[0], new byte[0], e);
@@ -345,6 +346,35 @@ public final class ParkedReads implements Watches {
 
         Topic(WatchedQuery query) {
             this.query = query;
+        }
+    }
+
+    /** The callers that wait for a running evaluation. No watch joins the topic meanwhile. Thread-safe. */
+    private final class Watchers {
+        private final Topic topic;
+        private volatile Watch<?> known; // while this watch waits, the others need no look
+
+        Watchers(Topic topic) {
+            this.topic = topic;
+            Set<Waiter> some = topic.newcomers.isEmpty() ? topic.parked : topic.newcomers;
+            known = some.iterator().next().watch;
+        }
+
+        boolean haveLeft() {
+            return known.isDone() && !findAnother();
+        }
+
+        /** The newest watch is likely to stay longest. */
+        private boolean findAnother() {
+            List<Waiter> all = all();
+            for (int i = all.size() - 1; i >= 0; i--) {
+                Waiter waiter = all.get(i);
+                if (waiter.topic.equals(topic) && !waiter.watch.isDone()) {
+                    known = waiter.watch;
+                    return true;
+                }
+            }
+            return false;
         }
     }
 

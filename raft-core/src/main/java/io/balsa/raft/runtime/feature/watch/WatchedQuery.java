@@ -4,6 +4,7 @@ import io.balsa.raft.QueryHandler;
 import io.balsa.raft.runtime.machine.Application;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 
 /**
  * An encoded query and its handler, for use as a map key. The key is comparable so that a hash map stays fast if
@@ -26,8 +27,8 @@ public final class WatchedQuery implements Comparable<WatchedQuery> {
     }
 
     /** Runs the query on a copy of its bytes, which the handler may modify. The answer is a copy too. */
-    byte[] evaluate(Application application) {
-        return application.query(handler, bytes.clone());
+    byte[] evaluate(Application application, BooleanSupplier isAbandoned) {
+        return application.query(handler, bytes.clone(), isAbandoned);
     }
 
     @Override

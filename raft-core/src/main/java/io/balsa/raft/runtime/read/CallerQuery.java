@@ -1,0 +1,11 @@
+package io.balsa.raft.runtime.read;
+
+import java.util.function.BooleanSupplier;
+
+/** What a caller's read runs on the apply thread. */
+@FunctionalInterface
+public interface CallerQuery<T> {
+
+    /** @param isAbandoned whether the result will be discarded, so that the query may stop */
+    T run(long readIndex, BooleanSupplier isAbandoned);
+}
