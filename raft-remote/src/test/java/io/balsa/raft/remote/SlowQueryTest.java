@@ -2,6 +2,7 @@ package io.balsa.raft.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftNode;
@@ -89,6 +90,19 @@ class SlowQueryTest {
 
             assertThat(read.join()).asString().isEqualTo("slow");
             assertThat(ran).containsExactly("slow");
+        }
+    }
+
+    @Test
+    void aTimeoutSaysThatTheEndpointWasRunningTheQuery() {
+        try (RaftClient client = RaftClient.builder()
+                .cluster(Account.CLUSTER)
+                .seeds(endpoint.uri().toString())
+                .timeout(Duration.ofSeconds(2))
+                .build()) {
+            var read = client.group(0).read(ReadPolicy.LOCAL, "slow".getBytes(UTF_8));
+
+            assertThatThrownBy(read::join).hasMessageContaining(endpoint.uri() + " was still running the query");
         }
     }
 

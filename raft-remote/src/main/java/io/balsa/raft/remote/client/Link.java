@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Batches the operations of all groups for one endpoint. Nothing waits for a timer: batches grow while earlier ones
- * are in flight. A flow may occupy only a few batches, so a stalled group leaves connections for the others.
+ * are in flight. A flow may occupy only a few batches, so a stalled group leaves connections for the others. Reads that have been in
+ * flight for a while hold back no later ones, because any of them may be a slow query (ADR 250).
  */
 final class Link {
 
@@ -43,6 +44,9 @@ final class Link {
     /** A group that takes this many ticks, a quarter of a second, is not slow because of its syncs. */
     private static final int MAX_HELD_TICKS = 12;
 
+    /** Later reads stop waiting for a batch that has been in flight for this long. */
+    private static final long SLOW_READ_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final long SPARE_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int LIGHT_FLOW_ITEMS = 128;
     private static final int LIGHT_FLOW_BYTES = 16 << 10;
@@ -56,14 +60,20 @@ final class Link {
     private static final long FOLLOW_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(2L * FollowUpItem.WAIT_MILLIS);
 
     /** Operations that tend to stall together. */
-    private record FlowKey(int group, Item.Kind kind, boolean awaitsIndex, boolean isUrgent) {}
+    private record FlowKey(int group, Item.Kind kind, boolean awaitsIndex, boolean isUrgent) {
+        boolean isRead() {
+            return kind != Item.Kind.SESSION;
+        }
+    }
 
     private final class Flow {
         private final FlowKey key;
         private final Deque<Operation> queue = new ArrayDeque<>();
         private int batches;
-        private int inFlight;
-        private int heldTicks; // for which the queue has waited since the last batch
+        private int inFlight; // the items that the next batch should match
+        private int heldTicks; // for which commands have waited since the last batch
+        private int slowBatches; // of the batches, those whose reads are slow
+        private int slowReads; // unanswered, and not counted as in flight
 
         Flow(FlowKey key) {
             this.key = key;
@@ -78,9 +88,24 @@ final class Link {
                 return false;
             }
             boolean isOverdue = heldTicks >= MAX_HELD_TICKS;
-            return batches < MAX_BATCHES_PER_FLOW
-                    ? key.awaitsIndex || queue.size() >= inFlight || isOverdue
-                    : isOverdue && Link.this.batches.size() < MAX_BATCHES / 2;
+            boolean isDue = key.awaitsIndex || queue.size() >= inFlight || isOverdue;
+            if (!isDue || batches < MAX_BATCHES_PER_FLOW) {
+                return isDue;
+            }
+            return key.isRead() ? mayPassSlowReads() : isOverdue && countedForCommands() < MAX_BATCHES / 2;
+        }
+
+        /** Slow reads count only as the batches that their answers would fill, which keeps the bound on the answers in flight. */
+        private boolean mayPassSlowReads() {
+            return batches - slowBatches + slowReads / itemsPerBatch() < MAX_BATCHES_PER_FLOW
+                    && Link.this.batches.size() < MAX_BATCHES / 2;
+        }
+
+        /** Reads claim further batches sooner than commands do, and would otherwise leave them none. */
+        private long countedForCommands() {
+            return Link.this.batches.stream()
+                    .filter(flight -> !flight.passesSlowReads)
+                    .count();
         }
 
         boolean isLight() {
@@ -94,19 +119,46 @@ final class Link {
 
         /** Reads that await an index may wait long, and must not hold back those whose index is applied. */
         int itemsPerBatch() {
-            Operation first = queue.element();
-            return first.item.isRead() && !key.awaitsIndex ? first.target.readsPerBatch() : Integer.MAX_VALUE;
+            return key.isRead() && !key.awaitsIndex ? queue.element().target.readsPerBatch() : Integer.MAX_VALUE;
         }
     }
 
     /** A flow's part of one batch. */
     private static final class Share {
         private final Flow flow;
-        private int size;
+        private int size; // its part of the flow's items in flight
         private int unanswered;
+        private boolean isSlow;
 
         Share(Flow flow) {
             this.flow = flow;
+        }
+
+        void discount(int items) {
+            size -= items;
+            flow.inFlight -= items;
+        }
+
+        void markSlow() {
+            isSlow = true;
+            flow.slowBatches++;
+            flow.slowReads += unanswered;
+            discount(size);
+        }
+
+        /** Commands count until the last one is answered, because they share a sync. A read counts only until its own answer. */
+        void onAnswered() {
+            unanswered--;
+            if (isSlow) {
+                flow.slowReads--;
+            } else if (flow.key.isRead()) {
+                discount(1);
+            }
+            if (unanswered == 0) {
+                discount(size);
+                flow.batches--;
+                flow.slowBatches -= isSlow ? 1 : 0;
+            }
         }
     }
 
@@ -140,6 +192,7 @@ final class Link {
         Item item = operation.item;
         Flow flow = flows.computeIfAbsent(
                 new FlowKey(item.group(), item.kind(), item.minIndex() > 0, operation.isUrgent), Flow::new);
+        operation.queuedAt = this;
         boolean wasSendable = flow.isSendable();
         flow.queue.add(operation);
         if (!wasSendable && flow.isSendable()) {
@@ -214,10 +267,16 @@ final class Link {
         }
     }
 
-    /** Called at each tick. */
-    void ageHeldCommands() {
+    /** Lets operations go that have waited long enough for earlier batches. Called at each tick. */
+    void ageFlows(long nowNanos) {
+        for (Flight flight : batches) {
+            if (!flight.isSlow && nowNanos - flight.sentNanos >= SLOW_READ_NANOS) {
+                flight.markSlow();
+            }
+        }
         for (Flow flow : flows.values()) {
-            if (!flow.queue.isEmpty() && !flow.queue.element().item.isRead() && ++flow.heldTicks >= MAX_HELD_TICKS) {
+            if (!flow.queue.isEmpty()) {
+                flow.heldTicks += flow.key.isRead() ? 0 : 1;
                 update(flow);
             }
         }
@@ -286,6 +345,7 @@ final class Link {
         while (!flow.queue.isEmpty() && share.unanswered < maxItems && flight.fits(flow.queue.element())) {
             flight.add(flow.queue.remove(), share);
         }
+        flight.passesSlowReads |= flow.key.isRead() && flow.batches >= MAX_BATCHES_PER_FLOW;
         share.size = share.unanswered;
         flow.heldTicks = 0;
         flow.inFlight += share.size;
@@ -320,12 +380,15 @@ final class Link {
         long sentNanos;
         long waitNanos;
         Runnable abort = () -> {};
+        final Progress progress = new Progress(address);
         /** Whether the batch was aborted because no caller waits for it. Its ending then says nothing about the endpoint. */
         boolean isAbandoned;
 
         private final List<@Nullable Slot> slots = new ArrayList<>();
         private final List<FollowUp> followUps = new ArrayList<>(0); // their items follow those of the slots
         private long sizeBytes;
+        private boolean isSlow;
+        private boolean passesSlowReads; // whether it takes a flow of reads beyond its few batches
 
         private boolean fits(Operation operation) {
             return items.isEmpty()
@@ -336,6 +399,7 @@ final class Link {
         private void add(Operation operation, Share share) {
             if (!operation.isDone() && !operation.caller.isDone()) {
                 operation.state = Operation.State.IN_FLIGHT;
+                operation.progress = progress;
                 items.add(operation.item);
                 slots.add(new Slot(operation, share));
                 sizeBytes += operation.item.sizeBytes();
@@ -413,13 +477,22 @@ final class Link {
                     && operations.stream().anyMatch(operation -> operation.item.isRead() || operation.isLarge());
         }
 
-        /** A refused item costs the cluster nothing, so the flow's next batch need not grow to match it. */
+        private void markSlow() {
+            isSlow = true;
+            for (Slot slot : slots) {
+                Share share = slot == null ? null : slot.share;
+                if (share != null && share.flow.key.isRead() && !share.isSlow) {
+                    share.markSlow();
+                }
+            }
+        }
+
+        /** A refused command costs the cluster nothing, so the flow's next batch need not grow to match it. */
         void discount(int index) {
             Slot slot = index < slots.size() ? slots.get(index) : null;
             Share share = slot == null ? null : slot.share;
-            if (share != null) {
-                share.size--;
-                share.flow.inFlight--;
+            if (share != null && !share.flow.key.isRead()) {
+                share.discount(1);
                 update(share.flow);
             }
         }
@@ -436,10 +509,11 @@ final class Link {
         }
 
         private void onAnswered(@Nullable Share share) {
-            if (share != null && --share.unanswered == 0) {
-                share.flow.inFlight -= share.size;
-                share.flow.batches--;
-                update(share.flow);
+            if (share != null) {
+                share.onAnswered();
+                if (share.unanswered == 0 || (share.flow.key.isRead() && !share.flow.queue.isEmpty())) {
+                    update(share.flow);
+                }
             }
         }
 

@@ -71,6 +71,37 @@ class LinkBatchingTest {
     }
 
     @Test
+    void slowReadsWithLargeAnswersGetNoFurtherBatches() {
+        Target target = newTarget();
+        IntStream.range(0, 100).forEach(i -> target.onAnswer(3 << 20));
+        enqueue(target, new Item(Item.Kind.LINEARIZABLE_READ, 0, 0, new byte[1]), 1000);
+
+        assertThat(sendWhileNothingIsAnswered(() -> {})).isEqualTo(3);
+    }
+
+    @Test
+    void slowReadsLeaveTheCommandsOfASlowGroupTheirFurtherBatches() {
+        Item read = new Item(Item.Kind.LINEARIZABLE_READ, 0, 0, new byte[1]);
+
+        assertThat(sendWhileNothingIsAnswered(() -> enqueue(newTarget(), read, 1)))
+                .isEqualTo(8);
+        assertThat(sendWhileNothingIsAnswered(() -> enqueue(0, 1))).isEqualTo(5);
+    }
+
+    /** Returns how many batches leave in a hundred ticks, each of which begins with the arrivals. */
+    private int sendWhileNothingIsAnswered(Runnable arrivals) {
+        int sent = 0;
+        for (int tick = 0; tick < 100; tick++) {
+            arrivals.run();
+            link.ageFlows(1_000_000_000);
+            for (; link.canSend(); sent++) {
+                link.nextBatch();
+            }
+        }
+        return sent;
+    }
+
+    @Test
     void loneCommandsWithFollowUpsHoldBackNoOtherCommandAndOnlyFourWait() {
         List<FollowUp> followUps = Stream.generate(this::newFollowUp).limit(5).toList();
         List<Link.Flight> flights = followUps.stream().map(this::send).toList();

@@ -3,10 +3,12 @@ package io.balsa.raft.remote.client;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.balsa.raft.remote.protocol.Batch;
+import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.WatchBatch;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -19,6 +21,7 @@ import java.util.stream.IntStream;
 final class ScriptedEndpoints implements Environment {
 
     static final int SLOW_MILLIS = 5000;
+    static final Item REPORT = new Item(Item.Kind.LINEARIZABLE_READ, 0, 0, new byte[] {'r'});
 
     enum Behaviour {
         PROMPT,
@@ -31,6 +34,8 @@ final class ScriptedEndpoints implements Environment {
         DELETED_GROUP,
         /** Keeps the response open until the results are there. */
         SLOW,
+        /** Runs each {@link #REPORT} for ever, with keep-alives, and answers the other items at once. */
+        RUNS_REPORTS,
         /** A proxy without its server, or an endpoint of another cluster. */
         FOREIGN,
         REDIRECTS_TO_FIRST
@@ -125,6 +130,8 @@ final class ScriptedEndpoints implements Environment {
             in(1, () -> exchange.end(Ending.Kind.WRONG_SERVER));
         } else if (batch.items().isEmpty()) {
             in(1, () -> exchange.end(Ending.Kind.COMPLETE));
+        } else if (behaviours[number] == Behaviour.RUNS_REPORTS) {
+            in(1, () -> runReports(number, batch, exchange));
         } else {
             serve(number, batch.waitMillis(), exchange);
         }
@@ -164,6 +171,31 @@ final class ScriptedEndpoints implements Environment {
             default ->
                 in(1, () -> exchange.reply(Reply.Status.REDIRECT, address(0).toString()));
         }
+    }
+
+    private void runReports(int number, Batch batch, Exchange exchange) {
+        if (exchange.ended.get()) {
+            return;
+        }
+        List<Reply> replies = IntStream.range(0, exchange.items)
+                .filter(item -> !Arrays.equals(batch.items().get(item).payload(), REPORT.payload()))
+                .mapToObj(item -> Reply.of(item, Reply.Status.OK, String.valueOf(number)))
+                .toList();
+        exchange.onReplies.accept(replies);
+        if (replies.size() == exchange.items) {
+            exchange.end(Ending.Kind.COMPLETE);
+        } else {
+            keepAlive(number, exchange);
+        }
+    }
+
+    private void keepAlive(int number, Exchange exchange) {
+        in(250, () -> {
+            if (!exchange.ended.get() && behaviours[number] == Behaviour.RUNS_REPORTS) {
+                exchange.onReplies.accept(List.of());
+                keepAlive(number, exchange);
+            }
+        });
     }
 
     private record Exchange(int items, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd, AtomicBoolean ended) {
