@@ -40,7 +40,6 @@ final class OpenCommands {
     private long queuedOversizedBytes;
     private volatile @Nullable SessionQueues shared; // null until a request has reached a node of this process
     private long nextSequence;
-    private long heldUpSequence; // the latest command that was queued behind a late command
     private long firstSparedSequence; // the first command that arrived during the current draining
     private boolean isDraining;
     private volatile boolean ended;
@@ -83,7 +82,6 @@ final class OpenCommands {
                 : limits.beginWait();
         CommandFuture answer = new CommandFuture(isLate, onGaveUpLate);
         if (!hasPlace && answer.canBeLate() && isWindowLate()) {
-            heldUpSequence = nextSequence;
             harm.onLate(open.size());
         }
         return Optional.of(
@@ -94,13 +92,8 @@ final class OpenCommands {
         harm.onCallerGaveUp(open.size());
     }
 
-    /** Whether this command is late, and new commands keep queueing behind late commands to their harm. That is not so after a single burst. */
-    synchronized boolean holdsUpArrivals(OpenCommand command) {
-        return isHarmfullyLate(command) && queued.contains(heldUpSequence);
-    }
-
-    /** Also reports a late command to the harm rule, which has no timer. */
-    private boolean isHarmfullyLate(OpenCommand command) {
+    /** Whether this command is late in an overloaded session. Also reports a late command to the harm rule, which has no timer. */
+    synchronized boolean isHarmfullyLate(OpenCommand command) {
         if (!command.answer().isLate()) {
             return false;
         }

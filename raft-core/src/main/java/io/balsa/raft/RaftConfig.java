@@ -109,8 +109,9 @@ public final class RaftConfig {
     /**
      * How long a command may wait to be appended. Commands wait while the leader's state machine is busy with earlier ones. A command
      * that cannot start in time is refused as {@link ProposalRefusedException.Reason#OVERLOADED}, so that the others still meet their
-     * deadlines. Set it to about a third of your callers' timeout. It also limits the wait on a follower that forwards commands, and
-     * in a {@link RaftSession} that is overloaded. Default zero, which lets commands wait without a time limit; at most a day.
+     * deadlines. It also limits the wait on a follower that forwards commands, and in a {@link RaftSession} that is overloaded. These waits
+     * add up. Set it to about a third of your callers' timeout, to a quarter if commands pass such a follower or a session, and to a fifth
+     * if they pass both. Default zero, which lets commands wait without a time limit; at most a day.
      */
     public Duration maxQueueDelay() {
         return set.maxQueueDelay;

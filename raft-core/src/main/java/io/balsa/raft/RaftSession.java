@@ -48,9 +48,8 @@ import java.util.function.Supplier;
  *       for lack of space counts as growing.
  * </ul>
  *
- * <p>The session then refuses its late queued commands as {@code OVERLOADED}, at each proposal and each reply. While new commands keep
- * queueing, it also stops retrying a late command that the node refuses as {@code OVERLOADED}. Both end after ten seconds without a late
- * command.
+ * <p>The session then refuses its late queued commands as {@code OVERLOADED}, at each proposal and each reply. It also stops
+ * retrying a late command that the node has refused as {@code OVERLOADED}. Both end after ten seconds without a late command.
  *
  * <p><b>Large commands.</b> Commands above 4 MiB have the queue's limit a second time, and one of them always fits. The same limit applies
  * to those in flight, because a node would refuse more. The others wait for their turn, and smaller commands overtake them.
@@ -352,10 +351,14 @@ public final class RaftSession {
             }
 
             @Override
-            public boolean onAttemptFailed(Throwable failure, boolean mayBeApplied) {
+            public void onAttemptFailed() {
                 drainQueue(); // in an outage, nothing else may refuse the late commands
-                // A late command's retries would keep the window from moving, and make the queued commands late too.
-                return mayBeApplied || !(isOverload(failure) && commands.holdsUpArrivals(command));
+            }
+
+            @Override
+            public boolean isTooLateAfter(Throwable failure) {
+                // A late command's retry would take the place of one that can still reach its caller in time (ADR 251).
+                return isOverload(failure) && commands.isHarmfullyLate(command);
             }
         };
         new SessionExchange(route, retry, loader, request, command.mayBeApplied(), asker, command.answer()).attempt();

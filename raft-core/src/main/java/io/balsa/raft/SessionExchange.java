@@ -44,13 +44,12 @@ final class SessionExchange {
         /** An attempt has reached a node with these limits. */
         default void onReached(SessionQueues limits) {}
 
-        /**
-         * An attempt has failed. Returns whether the retry policy should be asked.
-         *
-         * @param mayBeApplied whether any attempt so far may have been applied
-         */
-        default boolean onAttemptFailed(Throwable failure, boolean mayBeApplied) {
-            return true;
+        /** An attempt has failed, and may be retried. */
+        default void onAttemptFailed() {}
+
+        /** Whether a request that no attempt has applied is too old for a retry. Asked before and after each backoff. */
+        default boolean isTooLateAfter(Throwable failure) {
+            return false;
         }
     }
 
@@ -142,7 +141,8 @@ final class SessionExchange {
                     mayBeApplied && FailureMessage.parse(failure.getMessage()).isEmpty());
             return;
         }
-        if (!asker.onAttemptFailed(failure, mayBeApplied)) {
+        asker.onAttemptFailed();
+        if (!mayBeApplied && asker.isTooLateAfter(failure)) {
             asker.onGivenUp(failure, mayBeApplied);
             return;
         }
@@ -163,7 +163,7 @@ final class SessionExchange {
 
     private void onNext(SessionChannel current, @Nullable SessionChannel next, Throwable failure) {
         // A request that may be in the log is still retried: only its outcome frees its sequence number.
-        if (next == null || (!mayBeApplied && asker.isCancelled())) {
+        if (next == null || (!mayBeApplied && (asker.isCancelled() || asker.isTooLateAfter(failure)))) {
             asker.onGivenUp(failure, mayBeApplied);
         } else {
             route.compareAndSet(current, next); // unless the session has been moved meanwhile

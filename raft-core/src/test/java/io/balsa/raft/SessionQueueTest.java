@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -319,10 +320,7 @@ class SessionQueueTest {
         nowNanos += Duration.ofMinutes(1).toNanos();
         all.add(limited.propose(bytes("held up")));
 
-        inFlight.removeLast()
-                .reply()
-                .completeExceptionally(
-                        new ProposalRefusedException(ProposalRefusedException.Reason.OVERLOADED, "busy"));
+        inFlight.removeLast().reply().completeExceptionally(busy());
         replyToAll();
 
         assertThat(all).allMatch(SessionQueueTest::hasSucceeded);
@@ -465,38 +463,71 @@ class SessionQueueTest {
     }
 
     @Test
-    void endsTheRetriesOfALateCommandOnlyIfItWasNeverAppliedAndOthersWait() {
-        RaftSession limited = openHarmed(SessionRetry.times(5));
-        List<CompletableFuture<Applied>> window = propose(limited, MAX_UNACKNOWLEDGED);
-        var refusal = new ProposalRefusedException(ProposalRefusedException.Reason.OVERLOADED, "busy");
+    void endsTheRetriesOfALateCommandAlthoughNothingIsQueued() {
+        CompletableFuture<Applied> late = openHarmed(SessionRetry.times(5)).propose(bytes("late"));
         nowNanos += 2 * LIMIT.toNanos();
 
-        inFlight.removeLast().reply().completeExceptionally(refusal);
-        var unused = limited.propose(bytes("queued"));
-        inFlight.removeLast().reply().completeExceptionally(new OutcomeUnknownException("lost"));
-        inFlight.removeLast().reply().completeExceptionally(refusal);
-        reply(inFlight.removeLast());
-        inFlight.removeLast().reply().completeExceptionally(refusal);
+        inFlight.removeLast().reply().completeExceptionally(busy());
 
-        assertThat(window.get(MAX_UNACKNOWLEDGED - 1)).isCompleted();
-        assertOverloaded(window.get(MAX_UNACKNOWLEDGED - 2));
+        assertOverloaded(late);
+        assertThat(inFlight).isEmpty();
     }
 
     @Test
-    void keepsRetryingTheLateCommandsOfOneBurst() {
-        RaftSession limited = openHarmed(SessionRetry.times(5));
-        List<CompletableFuture<Applied>> window = propose(limited, MAX_UNACKNOWLEDGED);
-        nowNanos += LIMIT.toNanos() / 10;
-        var unused = limited.propose(bytes("queued"));
+    void doesNotResendACommandThatBecameLateDuringItsBackoff() {
+        CompletableFuture<Void> backoff = new CompletableFuture<>();
+        CompletableFuture<Applied> late = openHarmed(
+                        (channel, attempts, failure) -> Optional.of(backoff.thenApply(elapsed -> channel)))
+                .propose(bytes("late"));
+        inFlight.removeLast().reply().completeExceptionally(busy());
+        assertThat(late).isNotDone();
+
+        nowNanos += 2 * LIMIT.toNanos();
+        backoff.complete(null);
+
+        assertOverloaded(late);
+        assertThat(inFlight).isEmpty();
+    }
+
+    @Test
+    void keepsRetryingACommandThatIsNotLate() {
+        CompletableFuture<Applied> timely = openHarmed(SessionRetry.times(5)).propose(bytes("timely"));
         nowNanos += LIMIT.toNanos();
 
-        inFlight.removeLast()
-                .reply()
-                .completeExceptionally(
-                        new ProposalRefusedException(ProposalRefusedException.Reason.OVERLOADED, "busy"));
+        inFlight.removeLast().reply().completeExceptionally(busy());
         replyToAll();
 
-        assertThat(window).allSatisfy(answer -> assertThat(answer).isCompleted());
+        assertThat(timely).isCompleted();
+    }
+
+    @Test
+    void keepsRetryingALateCommandThatMayBeAppliedOrHasMetAFailover() {
+        List<CompletableFuture<Applied>> late = propose(openHarmed(SessionRetry.times(5)), 2);
+        nowNanos += 2 * LIMIT.toNanos();
+
+        inFlight.removeFirst().reply().completeExceptionally(notLeader());
+        inFlight.removeFirst().reply().completeExceptionally(unknown());
+        inFlight.removeLast().reply().completeExceptionally(busy());
+        replyToAll();
+
+        assertThat(late).allMatch(SessionQueueTest::hasSucceeded);
+    }
+
+    @Test
+    void keepsRetryingTheLateCommandsOfABurstOnceTheOverloadIsOver() {
+        RaftSession limited = openHarmed(SessionRetry.times(5));
+        nowNanos += Duration.ofSeconds(10).toNanos();
+        List<CompletableFuture<Applied>> burst = propose(limited, MAX_UNACKNOWLEDGED + 1);
+        nowNanos += 2 * LIMIT.toNanos();
+
+        inFlight.removeLast().reply().completeExceptionally(busy());
+        replyToAll();
+
+        assertThat(burst).allMatch(SessionQueueTest::hasSucceeded);
+    }
+
+    private static ProposalRefusedException busy() {
+        return new ProposalRefusedException(ProposalRefusedException.Reason.OVERLOADED, "busy");
     }
 
     @Test
