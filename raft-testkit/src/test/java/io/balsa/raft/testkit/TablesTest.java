@@ -94,6 +94,27 @@ class TablesTest {
     }
 
     @Test
+    void aDifferentRowThatIsOverwrittenIsFound() {
+        AtomicLong instances = new AtomicLong();
+        Supplier<StateMachine> wrappers = () -> {
+            Rows wrapped = new Rows(Codec.int64(), instances.incrementAndGet()) {
+                @Override
+                protected Long execute(Long key) {
+                    return super.execute(rows.put(0L, 0L) ? 1L : -1L);
+                }
+            };
+            return wrapped::apply;
+        };
+
+        assertFails(
+                Simulation.of(wrappers)
+                        .commands(random -> Codec.int64().encode(1L))
+                        .seeds(1, 1),
+                Kind.STATE,
+                "the tables {rows=");
+    }
+
+    @Test
     void noFailedCommandKeepsItsRowsInTheSimulator() {
         AtomicLong failures = new AtomicLong();
         Supplier<Rows> failing = () -> new Rows(Codec.int64(), 1) {

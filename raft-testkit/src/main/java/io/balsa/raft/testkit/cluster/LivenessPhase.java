@@ -232,15 +232,16 @@ final class LivenessPhase {
         for (SimulatedServer server : SimulatedServer.fullReplicas(all.get())) {
             Optional<StateMachine> machine = server.machine();
             Object ownState = machine.map(run.workload()::stateOf).orElseThrow();
-            server.node()
-                    .filter(Deployments::reportsDifference)
-                    .ifPresent(node -> require("S5", false, "diverged: " + node.health()));
             require(
                     "L3",
                     state == null || state.equals(ownState),
                     server + " holds " + ownState + ", but another server holds " + state);
             state = ownState;
         }
+        SimulatedServer.fullReplicas(all.get()).stream()
+                .flatMap(server -> server.node().stream())
+                .filter(Deployments::reportsDifference)
+                .forEach(node -> run.workload().onReportedDifference(node.health()));
         run.clients().forEach(SimulatedClient::start);
     }
 

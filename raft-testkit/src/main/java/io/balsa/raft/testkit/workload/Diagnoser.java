@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.workload;
 
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.SimulationFailure.Kind;
 import io.balsa.raft.testkit.workload.Replay.Difference;
@@ -121,6 +122,13 @@ final class Diagnoser<M extends StateMachine> {
                                 + " there, and again after each restart. For a command that it cannot carry out, the"
                                 + " state machine must return an error result"))
                 .withCause(entry.reply().cause());
+    }
+
+    /** Diagnoses a node's report that replicas have written different data. */
+    UserFault onDifferentWrites(RaftHealth health) {
+        return replay.firstDifference(appliedCommands.all())
+                .map(found -> divergence(found, ""))
+                .orElseGet(() -> UserFault.of(Kind.STATE, "a node reports: " + health.problems()));
     }
 
     /** Diagnoses different states in state machines that applied the same commands up to this position. */
