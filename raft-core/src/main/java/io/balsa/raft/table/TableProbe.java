@@ -24,6 +24,11 @@ public final class TableProbe {
 
         /** Gets each encoded query that the state machine evaluates without a view, also one that a test passes to it directly. */
         default void queried(byte[] query) {}
+
+        /** Gets the finding that a failed command has changed the object in a declared state. Called in the undo of that command. */
+        default void changedInPlace(AssertionError finding) {
+            throw finding;
+        }
     }
 
     private static final ThreadLocal<@Nullable Listener> CURRENT = new ThreadLocal<>();

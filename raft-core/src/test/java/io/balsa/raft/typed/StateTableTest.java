@@ -214,7 +214,7 @@ class StateTableTest {
             }
         }
         class OwnField extends Tables {
-            private final byte[] own = {1};
+            private final transient byte[] own = {1};
 
             @Override
             public Optional<SnapshotWriter> snapshot() {

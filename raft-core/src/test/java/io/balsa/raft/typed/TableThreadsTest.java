@@ -51,7 +51,7 @@ class TableThreadsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final class Machine extends Bare {
-        final Map<Long, Long> cache = new TreeMap<>();
+        final transient Map<Long, Long> cache = new TreeMap<>();
         final StateTable<Long, Long> rows = declareTable("rows", Codec.int64(), Codec.int64());
         final State<Long> counter = state(0L, Codec.int64());
         final StateTable<ByteBuffer, Long> byBytes = declareTable(

@@ -14,7 +14,7 @@ final class TimedTypedStateMachineTest {
 
     private static final class Alarm extends TimedTypedStateMachine<Long, Long, String, Long> {
         private final State<Long> ringsAt = state(NO_DEADLINE, Codec.int64());
-        private final List<Long> rings = new ArrayList<>();
+        private final transient List<Long> rings = new ArrayList<>();
 
         Alarm() {
             super(new Protocol<>(Codec.int64(), Codec.int64(), Codec.utf8(), Codec.int64()));

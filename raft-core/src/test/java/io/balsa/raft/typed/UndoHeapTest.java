@@ -55,7 +55,7 @@ class UndoHeapTest {
     void commandKeepsOnlyTheStateFromBeforeItsFirstSet() {
         var machine = new Bare() {
             final State<byte[]> value = state(new byte[] {1}, TableMachines.RAW);
-            boolean keptVersion = true;
+            transient boolean keptVersion = true;
 
             @Override
             protected String execute(String command) {

@@ -35,7 +35,7 @@ class SimulationViewsTest {
         final StateTable<Long, Long> rows = declareTable("rows", LONG, LONG);
         final State<Long> last = state(0L, LONG);
         final ToLongFunction<Rows> query;
-        long count; // equals the number of rows once a command has run
+        transient long count; // equals the number of rows once a command has run
 
         Rows(ToLongFunction<Rows> query) {
             super(new Protocol<>(LONG, LONG, LONG, LONG));

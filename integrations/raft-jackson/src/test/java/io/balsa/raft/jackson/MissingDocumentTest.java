@@ -41,7 +41,7 @@ final class MissingDocumentTest {
 
     /** Keeps the latest document, and notes what each part of it sees. */
     private static final class Store extends TypedStateMachine<Document, Document, String, Document> {
-        final Set<String> seen = ConcurrentHashMap.newKeySet();
+        final transient Set<String> seen = ConcurrentHashMap.newKeySet();
         final State<Document> initial = state(NONE, JacksonCodec.canonical(Document.class));
         final StateTable<Long, Document> rows =
                 declareTable("rows", Codec.int64(), JacksonCodec.canonical(Document.class));

@@ -38,6 +38,14 @@ class TableModuleTest {
 
                 final StateTable<Long, Order> orders = declareTable("orders", Codec.int64(), JacksonCodec.canonical(Order.class));
 
+                private final java.util.Set<Long> reserved = java.util.Set.of(0L);
+
+                static class Counting extends Shop {
+                    private long lastId;
+
+                    protected Boolean execute(Long id) { return super.execute(++lastId); }
+                }
+
                 Shop() { super(JacksonCodec.protocol(Long.class, Boolean.class, Long.class, Order.class)); }
 
                 protected Boolean execute(Long id) { return orders.put(id, new Order(id)); }
@@ -51,12 +59,13 @@ class TableModuleTest {
                     first.snapshot().orElseThrow().writeTo(out);
                     second.restore(new ByteArrayInputStream(out.toByteArray()));
                     System.out.println(StateTable.class.getModule() + " restored " + second.read(7L));
+                    new Counting();
                 }
             }
             """;
 
     @Test
-    void namedModuleThatOpensNothingToBalsaRestoresATable(@TempDir Path folder) throws Exception {
+    void namedModuleThatOpensNothingToBalsaRestoresATableAndHasItsFieldsChecked(@TempDir Path folder) throws Exception {
         String classes = Files.createDirectory(folder.resolve("classes")).toString();
         StringJoiner modules = new StringJoiner(File.pathSeparator).add(classes);
         for (Class<?> type : List.of(
@@ -84,6 +93,6 @@ class TableModuleTest {
         ChildProcess.Result result =
                 Launcher.java(path, "--module=shop/shop.Shop").run(folder);
 
-        assertThat(result.both()).contains("module io.balsa.raft restored Order[id=7]");
+        assertThat(result.both()).contains("module io.balsa.raft restored Order[id=7]", "reset it: commands change its field lastId.");
     }
 }

@@ -107,4 +107,24 @@ class RocksServiceTest {
         }
         return out.toByteArray();
     }
+
+    @Test
+    void stateInAFieldIsRefused() {
+        var numbering = new RocksService<>(PROTOCOL) {
+            private long lastId;
+
+            @Override
+            protected Long execute(RocksBatch batch, Long order) {
+                return ++lastId;
+            }
+
+            @Override
+            protected Long read(RocksView view, String query) {
+                return lastId;
+            }
+        };
+
+        assertThatThrownBy(() -> numbering.stateMachine(directory))
+                .hasMessageContaining("commands change its field lastId. Keep the value in the database");
+    }
 }

@@ -119,4 +119,24 @@ class SqliteServiceTest {
         }
         return out.toByteArray();
     }
+
+    @Test
+    void stateInAFieldIsRefused() {
+        var numbering = new SqliteService<>(PROTOCOL) {
+            private long lastId;
+
+            @Override
+            protected Long execute(Connection db, Long order) {
+                return ++lastId;
+            }
+
+            @Override
+            protected Long read(Connection db, String query) {
+                return lastId;
+            }
+        };
+
+        assertThatThrownBy(() -> numbering.stateMachine(directory.resolve("ids.db")))
+                .hasMessageContaining("commands change its field lastId. Keep the value in the database");
+    }
 }

@@ -257,6 +257,10 @@ public final class ChangeScope {
         return nodeNumber;
     }
 
+    public boolean hasNode() {
+        return nodeNumber != 0;
+    }
+
     public boolean isReleased() {
         return released;
     }
@@ -295,8 +299,13 @@ public final class ChangeScope {
         return writes == Writes.DISCARDED;
     }
 
+    /** Whether a command is running, and would be undone if it failed. */
+    public boolean undoesCommand() {
+        return isInCommand() && LibraryFeature.UNDONE_COMMANDS.isActiveAt(libraryLevel());
+    }
+
     private boolean undoesWrites() {
-        return discardsWrites() || (isInCommand() && LibraryFeature.UNDONE_COMMANDS.isActiveAt(libraryLevel()));
+        return discardsWrites() || undoesCommand();
     }
 
     /** Notes a write of the open change, and returns whether the writer must call {@link #onUndo} for it. */
