@@ -80,7 +80,7 @@ class LostDisksTest {
     void noCommandChoosesBetweenTwoHistories(@TempDir Path directory) {
         cluster.stop(1);
         cluster.wipe(2, 3);
-        List<Member> members = List.of(cluster.member(1), cluster.member(2), cluster.member(3));
+        List<Member> members = List.of(cluster.member(2), cluster.member(3)); // against the advice in their health
         List.of(2, 3).forEach(id -> cluster.host(id).create(0, members).join());
         await().atMost(cluster.patience)
                 .until(() -> cluster.host(2).group(0).historyId().isPresent());
