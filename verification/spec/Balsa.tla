@@ -85,7 +85,8 @@ EmptyDisk == [term |-> 0, vote |-> None, log |-> <<>>, target |-> Nothing]
 Repaired(n) == IF AsUpToDate(Last(n.log), n.target) THEN [n EXCEPT !.target = Nothing] ELSE n
 Started(d, store, commit) ==
     [term |-> d.term, vote |-> d.vote, log |-> d.log, target |-> d.target,
-     store |-> store, role |-> "follower", commit |-> commit, matched |-> 0, bound |-> Nothing, confirmation |-> <<>>]
+     store |-> store, role |-> "follower", commit |-> commit, matched |-> 0, bound |-> Nothing, confirmation |-> <<>>,
+     elders |-> {}]
 Stored(n) == [term |-> n.term, vote |-> n.vote, log |-> n.log, target |-> n.target]
 IsDurable(i, k) == Has(disk[i].log, node[i].log, k) \/ Has(snapshot[i], node[i].log, k)
 
@@ -217,7 +218,8 @@ BootstrapByMajority(i, m) ==
         /\ Lead(i, [history |-> <<Self(i), n.term>>] @@ Change(n, m))
 
 \* Every initial voter has voted, and the first entry names the stores that did. A timer or an operator may have started the election.
-Bootstrap(i, m) == m.voters \subseteq Electors(i) /\ BootstrapByMajority(i, m)
+\* Each voter has also told the candidate's store that it is empty, so none is an "elder": a store that had entries when that one was created.
+Bootstrap(i, m) == m.voters \subseteq Electors(i) /\ m.voters \cap node[i].elders = {} /\ BootstrapByMajority(i, m)
 
 -----------------------------------------------------------------------------
 (* Replication. The argument "leader" is one of Leaders(t), for the server's current term t. *)
@@ -323,7 +325,8 @@ Recover(i, found, entries, store) ==
     LET d == WithSnapshot(found, entries)
         recovered == IF Last(d.log)[1] > d.term THEN [d EXCEPT !.term = Last(d.log)[1], !.vote = None] ELSE d
         confirmation == IF store = node[i].store THEN node[i].confirmation ELSE <<>>   \* it may arrive again
-    IN  /\ Become(i, [Started(recovered, store, Len(entries)) EXCEPT !.confirmation = confirmation])
+        elders == IF store # node[i].store THEN {Self(j) : j \in {j \in Server \ {i} : disk[j].log # <<>>}} ELSE node[i].elders
+    IN  /\ Become(i, [Started(recovered, store, Len(entries)) EXCEPT !.confirmation = confirmation, !.elders = elders])
         /\ queue' = [queue EXCEPT ![i] = <<>>]
         /\ disk' = [disk EXCEPT ![i] = recovered]
         /\ snapshot' = [snapshot EXCEPT ![i] = entries]
@@ -427,8 +430,8 @@ KeepsCommitted(i) ==
     IN  \A k \in 1..Len(log) : ~IsNoOp(log, k) /\ Has(Committed(log), log, k) => Has(disk'[i].log, log, k)
 CopiesSurvive == [][\A i \in Server : node'[i].store = node[i].store => KeepsCommitted(i)]_vars
 
-\* This holds while one initial voter keeps the first committed entry.
-OneCommittedHistory == Cardinality(DOMAIN committed) <= 1
+\* Only one history commits more than no-ops, as long as the lost disks are a minority.
+OneCommittedHistory == Cardinality({history \in DOMAIN committed : ProvesHistory(committed[history])}) <= 1
 
 \* A second history needs empty stores. Without them, the properties above hold across all logs, as they do in Raft.
 OneHistory ==

@@ -12,6 +12,7 @@ import io.balsa.raft.core.CoreSettings;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Load;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.SafetyViolation;
 import io.balsa.raft.core.SendWindow;
@@ -19,6 +20,7 @@ import io.balsa.raft.explore.DiskScope.Option;
 import io.balsa.raft.identity.BootstrapSurvey;
 import io.balsa.raft.identity.Evidence;
 import io.balsa.raft.identity.FirstElection;
+import io.balsa.raft.identity.History;
 import io.balsa.raft.identity.IdentityRules;
 import io.balsa.raft.identity.OperatorBootstrap;
 import io.balsa.raft.identity.StoreOrigin;
@@ -302,7 +304,7 @@ final class DiskNode {
                 peers.forEach(peer ->
                         post(peer, new Hello(core.commitIndex()), gate.stamper().stamp(peer)));
             case PROBE -> {
-                rules.election().awaited().forEach(peer -> gate.probe(peer, LevelProbe.NO_SURVEY));
+                rules.election().awaited().forEach(peer -> gate.probe(peer, rules.election().nonce()));
                 if (core.seats().isUnconfirmed()) {
                     peers.forEach(peer -> gate.probe(peer, rules.seatProbes().nonce()));
                 }
@@ -321,12 +323,12 @@ final class DiskNode {
         }
     }
 
-    /** Wins by a majority, as an earlier release did. An invented vote without a store leaves the voter's seat empty. */
+    /** Wins by a majority, as an earlier release did, by inventing what is missing. A voter of an unknown store gets an empty seat. */
     private void doWithout(NodeId voter) {
-        RequestVoteReply vote = new RequestVoteReply(core.currentTerm(), voter, self, true);
-        if (gate.admits(vote, Stamp.ABSENT)) {
-            gate.deliver(vote, Stamp.ABSENT);
-        }
+        long store = rules.election().stores().getOrDefault(voter, 0L);
+        Stamp empty = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, store, 0, Readiness.READY);
+        rules.judge(empty, new LevelReply(voter, self, rules.election().nonce()));
+        gate.deliver(new RequestVoteReply(core.currentTerm(), voter, self, true, store, 0), empty);
     }
 
     private void receive(Packet packet) {

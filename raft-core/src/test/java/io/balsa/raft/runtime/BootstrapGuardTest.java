@@ -7,14 +7,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHealth;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.identity.History;
 import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.message.LevelProbe;
+import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.storage.LogPosition;
 import java.time.Duration;
 import java.util.List;
@@ -31,9 +36,29 @@ final class BootstrapGuardTest {
     @Test
     void leadsOnlyOnceTheLastVoterHasVoted() {
         campaignWithTheVoteOfTwo();
+        node.reportEmpty(TWO);
+        node.reportEmpty(THREE);
         boolean ledEarly = node.status().isLeader();
 
         node.receive(new RequestVoteReply(node.status().term(), THREE, ONE, true));
+
+        assertThat(ledEarly).isFalse();
+        assertThat(node.status().isLeader()).isTrue();
+    }
+
+    @Test
+    void doesNotLeadByVotesThatMayBeMeantForItsLostStore() {
+        campaignWithTheVoteOfTwo();
+        node.reportEmpty(TWO);
+        node.receive(new RequestVoteReply(node.status().term(), THREE, ONE, true));
+
+        long lostStore = node.node.identity().storeId() + 1;
+        node.transport.receive(
+                new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 0, 0, Readiness.READY),
+                new LevelReply(THREE, ONE, LevelProbe.nonceOf(lostStore)));
+        node.agents.runAll();
+        boolean ledEarly = node.status().isLeader();
+        node.reportEmpty(THREE);
 
         assertThat(ledEarly).isFalse();
         assertThat(node.status().isLeader()).isTrue();

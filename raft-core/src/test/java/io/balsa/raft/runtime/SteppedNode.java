@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.Applied;
 import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.Command;
+import io.balsa.raft.Levels;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ProposalRefusedException.Reason;
@@ -19,9 +20,13 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.event.EventEmitter;
+import io.balsa.raft.identity.History;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
+import io.balsa.raft.message.LevelProbe;
+import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.ReadRequest;
@@ -29,6 +34,7 @@ import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -272,12 +278,23 @@ public final class SteppedNode implements AutoCloseable {
             }
         }
         for (NodeId voter : others) {
+            if (status().lastIndex() == 0) {
+                reportEmpty(voter);
+            }
             if (!status().isLeader()) {
                 receive(new RequestVoteReply(status().term(), voter, ONE, true));
             }
         }
         assertThat(status().isLeader()).isTrue();
         return this;
+    }
+
+    /** Replies to the probe that an empty candidate sends to each voter. */
+    void reportEmpty(NodeId voter) {
+        transport.receive(
+                new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 0, 0, Readiness.READY),
+                new LevelReply(voter, ONE, LevelProbe.nonceOf(node.identity().storeId())));
+        agents.runAll();
     }
 
     /** Makes it the leader of a new term, whose no-op is committed. */
