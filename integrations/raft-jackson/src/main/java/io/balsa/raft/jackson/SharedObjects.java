@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -22,7 +24,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.annotation.JsonSerialize;
 import tools.jackson.databind.ser.BeanPropertyWriter;
@@ -68,8 +69,15 @@ final class SharedObjects {
     private static final Set<Class<?>> ATOMICS =
             Set.of(AtomicLong.class, AtomicInteger.class, AtomicBoolean.class, AtomicReference.class);
 
-    private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    private @Nullable String first;
+    private static final int FILTER_BITS_PER_OBJECT = 16;
+    private static final int MAX_FILTER_BITS = 1 << 30;
+
+    private final Set<Object> withIds = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    // Each occurrence that counts.
+    private final List<Object> objects = new ArrayList<>();
+    private final List<String> places = new ArrayList<>();
+    private int[] hashes = new int[16];
 
     static Identity identityOf(Class<?> type, List<BeanPropertyWriter> properties, SerializationContext context) {
         if (!properties.isEmpty() && context.findValueSerializer(type).usesObjectId()) {
@@ -100,18 +108,39 @@ final class SharedObjects {
      */
     boolean add(Object value, Identity identity, Scope scope, String place) {
         if (identity == Identity.KEPT) {
-            return seen.add(value);
+            return withIds.add(value);
         }
         boolean counts = identity == Identity.OF_OBJECT ? scope != Scope.NOTHING : scope == Scope.ALL;
-        if (counts && first == null && !seen.add(value)) {
-            first = place + " is a " + value.getClass().getTypeName() + " that is held twice, and would come back as"
-                    + " two objects; hold it once and refer to it by a key, or make it immutable";
+        if (counts) {
+            if (objects.size() == hashes.length) {
+                hashes = Arrays.copyOf(hashes, 2 * hashes.length);
+            }
+            hashes[objects.size()] = System.identityHashCode(value);
+            objects.add(value);
+            places.add(place);
         }
         return true;
     }
 
     /** Describes the first object that has occurred twice. */
     Optional<String> first() {
-        return Optional.ofNullable(first);
+        // A set of all objects would miss the cache for each, so only those whose hashes collide enter one.
+        int bits = (int) Math.min(MAX_FILTER_BITS, Long.highestOneBit(1L + objects.size()) * FILTER_BITS_PER_OBJECT);
+        BitSet taken = new BitSet(bits);
+        BitSet collided = new BitSet(bits);
+        for (int i = 0; i < objects.size(); i++) {
+            int bit = hashes[i] & (bits - 1);
+            (taken.get(bit) ? collided : taken).set(bit);
+        }
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (int i = 0; i < objects.size(); i++) {
+            if (collided.get(hashes[i] & (bits - 1)) && !seen.add(objects.get(i))) {
+                return Optional.of(places.get(i) + " is a "
+                        + objects.get(i).getClass().getTypeName()
+                        + " that is held twice, and would come back as two objects; hold it once and refer to it by a"
+                        + " key, or make it immutable");
+            }
+        }
+        return Optional.empty();
     }
 }

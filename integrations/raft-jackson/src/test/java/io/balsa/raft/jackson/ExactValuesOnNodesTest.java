@@ -19,9 +19,11 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Values that a codec would change, on a node below library level 7, at its activation, and above. */
@@ -51,6 +53,7 @@ final class ExactValuesOnNodesTest {
         CATCH_PUT,
         REMOVE,
         PUT_HALF,
+        CATCH_ON_OTHER_THREAD,
         RETURN_PRECISE
     }
 
@@ -84,6 +87,10 @@ final class ExactValuesOnNodesTest {
                 }
                 case REMOVE -> accounts.remove(1L);
                 case PUT_HALF -> texts.put(1L, HALF);
+                case CATCH_ON_OTHER_THREAD ->
+                    CompletableFuture.runAsync(() -> Codec.utf8().encode(HALF), task -> new Thread(task).start())
+                            .exceptionally(ignored -> null)
+                            .join();
                 case RETURN_PRECISE -> {
                     texts.put(1L, "applied");
                     return new Reply("", PRECISE);
@@ -224,6 +231,17 @@ final class ExactValuesOnNodesTest {
 
         assertThat(get(client.read("")).text()).isEqualTo("applied");
         assertThat(node.health().problems()).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void aCommandCannotHideThatOnlyAnotherThreadRefusesAValue() throws Exception {
+        startAt(6);
+
+        var unused = client.propose(Step.CATCH_ON_OTHER_THREAD);
+
+        assertThatThrownBy(() -> get(node.terminated()))
+                .hasMessageContaining("a value that its codec would change is encoded on thread");
     }
 
     private Levels activate(int library) throws Exception {
