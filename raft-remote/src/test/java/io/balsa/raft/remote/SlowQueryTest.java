@@ -11,6 +11,7 @@ import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.ReplyDecoder;
+import io.balsa.raft.remote.protocol.Withdrawal;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -36,6 +38,7 @@ class SlowQueryTest {
 
     private final List<String> ran = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> release = new CompletableFuture<>();
+    private final CompletableFuture<Void> releaseLate = new CompletableFuture<>();
     private RaftNode node;
     private RaftEndpoint endpoint;
 
@@ -46,7 +49,7 @@ class SlowQueryTest {
         endpoint = RaftEndpoint.builder(node)
                 .queries((group, query) -> {
                     ran.add(new String(query, UTF_8));
-                    release.join();
+                    (new String(query, UTF_8).startsWith("late") ? releaseLate : release).join();
                     return query;
                 })
                 .start();
@@ -54,6 +57,7 @@ class SlowQueryTest {
 
     @AfterEach
     void stop() {
+        releaseLate.complete(null);
         release.complete(null);
         endpoint.close();
         node.close();
@@ -127,6 +131,56 @@ class SlowQueryTest {
         }
     }
 
+    @Test
+    void aCancelledQueryLeavesTheNodeWhileTheRestOfItsBatchStays() {
+        try (RaftClient client = client(Duration.ofSeconds(60))) {
+            RemoteGroup group = client.group(0);
+            var together = group.read(ReadPolicy.LOCAL, "slow".getBytes(UTF_8))
+                    .thenApply(
+                            onClientThread -> List.of(
+                                    group.read(ReadPolicy.LOCAL, "late, cancelled".getBytes(UTF_8)),
+                                    group.read(ReadPolicy.LOCAL, "late, wanted".getBytes(UTF_8))));
+            release.complete(null);
+            var reads = together.join();
+            await().until(() -> ran.size() == 2 && pendingReads() == 2);
+
+            reads.get(0).cancel(false);
+            await().until(() -> pendingReads() == 1);
+            releaseLate.complete(null);
+
+            assertThat(reads.get(1).join()).asString().isEqualTo("late, wanted");
+            assertThat(ran).containsExactly("slow", "late, cancelled", "late, wanted");
+        }
+    }
+
+    @Test
+    void aRunningQueryIsWithdrawnAfterItsTimeoutAlthoughItsConnectionStaysOpen() throws IOException {
+        List<Reply> replies = new ArrayList<>();
+        Batch batch = new Batch(Account.CLUSTER, 500, 0, List.of(read("slow")));
+
+        try (InputStream response =
+                post(batch, Map.of(Batch.QUERY_TIMEOUT_HEADER, "0")).getInputStream()) {
+            readUntil(response, new ReplyDecoder(), replies, reply -> reply.status() == Reply.Status.UNAVAILABLE);
+        }
+
+        assertThat(replies.get(replies.size() - 1).text()).contains("outlasted the client's timeout");
+        await().until(() -> pendingReads() == 0);
+    }
+
+    @Test
+    void aMalformedWithdrawalIsRefusedAndOneOfAnUnknownBatchIsIgnored() throws IOException {
+        Batch empty = new Batch(Account.CLUSTER, 0, 0, List.of());
+        List<Integer> statuses = new ArrayList<>();
+
+        for (String header : List.of("id", "id 1", "id zz", "id 01")) {
+            HttpURLConnection connection = post(empty, Map.of(Withdrawal.HEADER, header));
+            statuses.add(connection.getResponseCode());
+            connection.disconnect();
+        }
+
+        assertThat(statuses).containsExactly(400, 400, 400, 200);
+    }
+
     private static void close(RaftClient client) {
         client.close();
     }
@@ -148,11 +202,16 @@ class SlowQueryTest {
     }
 
     private InputStream post(Batch batch) throws IOException {
+        return post(batch, Map.of()).getInputStream();
+    }
+
+    private HttpURLConnection post(Batch batch, Map<String, String> headers) throws IOException {
         HttpURLConnection connection = (HttpURLConnection)
                 URI.create(endpoint.uri() + Batch.PATH).toURL().openConnection();
+        headers.forEach(connection::setRequestProperty);
         connection.setDoOutput(true);
         connection.getOutputStream().write(batch.encode());
-        return connection.getInputStream();
+        return connection;
     }
 
     private static void readUntil(InputStream in, ReplyDecoder decoder, List<Reply> replies, Predicate<Reply> last)

@@ -3,7 +3,9 @@ package io.balsa.raft.remote.client;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.runtime.request.Patience;
 import java.net.URI;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The client's clock, thread and network. The simulator substitutes its own. */
@@ -46,6 +48,34 @@ public interface Environment {
             Consumer<Ending> onEnd) {
         return send(endpoint, batch, timeoutNanos, onReplies, onEnd);
     }
+
+    /**
+     * Like {@link #send}, for a batch with queries, which the endpoint stops when they are withdrawn or have run for
+     * {@code queryTimeoutNanos}. By default only the end of the exchange stops them.
+     *
+     * @param patience present if the batch also has commands
+     */
+    default Queries sendQueries(
+            URI endpoint,
+            byte[] batch,
+            long timeoutNanos,
+            long queryTimeoutNanos,
+            Optional<Patience> patience,
+            Consumer<List<Reply>> onReplies,
+            Consumer<Ending> onEnd) {
+        Runnable abort = patience.isEmpty()
+                ? send(endpoint, batch, timeoutNanos, onReplies, onEnd)
+                : sendCommands(endpoint, batch, timeoutNanos, patience.get(), onReplies, onEnd);
+        return new Queries(abort, items -> {});
+    }
+
+    /**
+     * A batch with queries in flight.
+     *
+     * @param abort ends the exchange at once, unless it has ended
+     * @param withdraw asks the endpoint to stop the queries at these positions. The request may be lost
+     */
+    record Queries(Runnable abort, Consumer<BitSet> withdraw) {}
 
     /** Like {@link #send}, for a watch request, whose response may last long. By default it is refused, so watches poll. */
     default Runnable sendWatches(

@@ -9,6 +9,7 @@ import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.ReplyDecoder;
 import io.balsa.raft.remote.protocol.WatchBatch;
+import io.balsa.raft.remote.protocol.Withdrawal;
 import io.balsa.raft.remote.routing.Router;
 import io.balsa.raft.runtime.request.Patience;
 import java.io.EOFException;
@@ -16,6 +17,7 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +42,7 @@ import org.eclipse.jetty.client.Result;
 import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
 import org.eclipse.jetty.http.HttpCookieStore;
 import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
@@ -73,6 +76,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     private final Optional<String> token;
     private final Predicate<URI> permitted;
     private final long requestNanos;
+    private final byte[] emptyBatch;
     private final SessionQueues sessionQueues = new SessionQueues(Duration.ZERO, System::nanoTime);
     private volatile @Nullable Thread thread;
     private volatile @Nullable Thread callbackThread;
@@ -83,6 +87,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         this.permitted = permitted;
         this.token = token;
         requestNanos = settings.timeoutNanos();
+        emptyBatch = new Batch(settings.cluster(), 0, 0, List.of()).encode();
         executor = new ScheduledThreadPoolExecutor(1, this::newThread, new ThreadPoolExecutor.DiscardPolicy());
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         QueuedThreadPool threads = new JettyThreads("raft-client-io", 16);
@@ -95,7 +100,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         http.setSslContextFactory(factory);
         http.setHttpCookieStore(new HttpCookieStore.Empty());
         http.setMaxConnectionsPerDestination(
-                Link.MAX_BATCHES + Link.SPARE_BATCHES + WatchRequests.MAX_REQUESTS + 1); // and a probe
+                Link.MAX_BATCHES + Link.SPARE_BATCHES + WatchRequests.MAX_REQUESTS + 2); // a probe and a withdrawal
         http.setConnectTimeout(TimeUnit.NANOSECONDS.toMillis(settings.attemptNanos()));
         http.setIdleTimeout(20_000); // below the endpoint's timeout, so no batch meets a closing connection
         http.setDestinationIdleTimeout(60_000);
@@ -157,7 +162,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     @Override
     public Runnable send(
             URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
-        return post(endpoint, batch, timeoutNanos, Optional.empty(), new Attempt(Exchange.BATCH, onReplies, onEnd));
+        return post(endpoint, batch, timeoutNanos, headers -> {}, new Attempt(Exchange.BATCH, onReplies, onEnd));
     }
 
     @Override
@@ -169,16 +174,53 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
             Consumer<List<Reply>> onReplies,
             Consumer<Ending> onEnd) {
         Attempt attempt = new Attempt(Exchange.BATCH, onReplies, onEnd);
-        return post(endpoint, batch, timeoutNanos, Optional.of(patience), attempt);
+        return post(endpoint, batch, timeoutNanos, headers -> state(patience, headers), attempt);
+    }
+
+    private static void state(Patience patience, HttpFields.Mutable headers) {
+        headers.add(Batch.PATIENCE_HEADER, TimeUnit.NANOSECONDS.toMillis(patience.leftNanos()))
+                .add(Batch.WAITED_HEADER, TimeUnit.NANOSECONDS.toMillis(patience.waitedNanos()));
+    }
+
+    @Override
+    public Queries sendQueries(
+            URI endpoint,
+            byte[] batch,
+            long timeoutNanos,
+            long queryTimeoutNanos,
+            Optional<Patience> patience,
+            Consumer<List<Reply>> onReplies,
+            Consumer<Ending> onEnd) {
+        Attempt attempt = new Attempt(Exchange.BATCH, onReplies, onEnd);
+        Consumer<HttpFields.Mutable> stated = headers -> {
+            headers.add(Batch.QUERY_TIMEOUT_HEADER, TimeUnit.NANOSECONDS.toMillis(queryTimeoutNanos));
+            patience.ifPresent(ofCommands -> state(ofCommands, headers));
+        };
+        return new Queries(
+                post(endpoint, batch, timeoutNanos, stated, attempt),
+                items -> withdraw(endpoint, attempt, items, timeoutNanos));
+    }
+
+    /** An endpoint of an earlier release names no batch, and could not stop a query. */
+    private void withdraw(URI endpoint, Attempt running, BitSet items, long timeoutNanos) {
+        String id = running.batchId;
+        if (id != null && !running.isWithdrawing) {
+            running.isWithdrawing = true;
+            String header = new Withdrawal(id, items).encode();
+            Attempt attempt = new Attempt(Exchange.BATCH, replies -> {}, ending -> running.isWithdrawing = false);
+            var unused =
+                    post(endpoint, emptyBatch, timeoutNanos, headers -> headers.add(Withdrawal.HEADER, header), attempt);
+        }
     }
 
     @Override
     public Runnable sendWatches(
             URI endpoint, byte[] watches, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
-        return post(endpoint, watches, timeoutNanos, Optional.empty(), new Attempt(Exchange.WATCH, onReplies, onEnd));
+        return post(endpoint, watches, timeoutNanos, headers -> {}, new Attempt(Exchange.WATCH, onReplies, onEnd));
     }
 
-    private Runnable post(URI endpoint, byte[] body, long timeoutNanos, Optional<Patience> patience, Attempt attempt) {
+    private Runnable post(
+            URI endpoint, byte[] body, long timeoutNanos, Consumer<HttpFields.Mutable> ownHeaders, Attempt attempt) {
         if (!permitted.test(endpoint)) {
             attempt.onEnd.accept(new Ending(Ending.Kind.UNAUTHENTICATED, TOKEN_EXPOSED));
             return () -> {};
@@ -189,9 +231,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                     .method("POST")
                     .headers(headers -> {
                         headers.add(resource.host);
-                        patience.ifPresent(stated -> headers.add(
-                                        Batch.PATIENCE_HEADER, TimeUnit.NANOSECONDS.toMillis(stated.leftNanos()))
-                                .add(Batch.WAITED_HEADER, TimeUnit.NANOSECONDS.toMillis(stated.waitedNanos())));
+                        ownHeaders.accept(headers);
                         token.ifPresent(value -> headers.put("Authorization", "Bearer " + value));
                     })
                     .body(new ByteBufferRequestContent(Batch.CONTENT_TYPE, ByteBuffer.wrap(body)))
@@ -259,6 +299,8 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         private volatile boolean begun;
         private volatile boolean uploaded;
         private volatile int status;
+        private volatile @Nullable String batchId;
+        private volatile boolean isWithdrawing;
         private volatile ByteBuffer error = ByteBuffer.allocate(0);
         private int replyCount;
         private long listings;
@@ -275,6 +317,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
             if (!hasReplies(response)) {
                 error = ByteBuffer.allocate(MAX_ERROR_BYTES);
             } else if (exchange == Exchange.BATCH) {
+                batchId = response.getHeaders().get(Batch.ID_HEADER);
                 String millis = response.getHeaders().get(Batch.MAX_QUEUE_DELAY_HEADER);
                 boolean isStated = millis != null && MILLIS.matcher(millis).matches();
                 sessionQueues.setMaxDelayNanos(isStated ? TimeUnit.MILLISECONDS.toNanos(Long.parseLong(millis)) : 0);

@@ -9,6 +9,7 @@ import io.balsa.raft.typed.FollowUp;
 import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -257,12 +259,20 @@ final class Link {
         List.copyOf(batches).forEach(flight -> flight.abort.run());
     }
 
-    /** Aborts the batches that have no caller left, if that makes the endpoint withdraw reads, or may end a large upload. */
+    /**
+     * Aborts the batches that have no caller left, if that makes the endpoint withdraw reads, or may end a large upload. From the other
+     * batches it withdraws the reads that have no caller.
+     */
     void abortAbandoned(long nowNanos) {
         for (Flight flight : List.copyOf(batches)) {
-            if (!flight.isAbandoned && nowNanos - flight.sentNanos >= ABORT_AFTER_NANOS && flight.isWasted()) {
+            if (flight.isAbandoned || nowNanos - flight.sentNanos < ABORT_AFTER_NANOS) {
+                continue;
+            }
+            if (flight.isWasted()) {
                 flight.isAbandoned = true;
                 flight.abort.run();
+            } else {
+                flight.withdrawAbandonedReads(nowNanos);
             }
         }
     }
@@ -381,6 +391,7 @@ final class Link {
         long waitNanos;
         Runnable abort = () -> {};
         final Progress progress = new Progress(address);
+        Consumer<BitSet> withdraw = positions -> {};
         /** Whether the batch was aborted because no caller waits for it. Its ending then says nothing about the endpoint. */
         boolean isAbandoned;
 
@@ -389,6 +400,7 @@ final class Link {
         private long sizeBytes;
         private boolean isSlow;
         private boolean passesSlowReads; // whether it takes a flow of reads beyond its few batches
+        private long withdrawnAfterNanos; // the batch's age at its last withdrawal
 
         private boolean fits(Operation operation) {
             return items.isEmpty()
@@ -469,6 +481,22 @@ final class Link {
 
         private boolean isLarge() {
             return !items.isEmpty() && LargeCommands.isLarge(items.get(0));
+        }
+
+        /** Repeats the withdrawal until the endpoint has replied to those reads. */
+        private void withdrawAbandonedReads(long nowNanos) {
+            if (nowNanos - sentNanos - withdrawnAfterNanos < ABORT_AFTER_NANOS) {
+                return;
+            }
+            BitSet abandoned = new BitSet();
+            for (int position = 0; position < slots.size(); position++) {
+                Slot slot = slots.get(position);
+                abandoned.set(position, slot != null && slot.operation.item.isRead() && slot.operation.isDone());
+            }
+            if (!abandoned.isEmpty()) {
+                withdrawnAfterNanos = nowNanos - sentNanos;
+                withdraw.accept(abandoned);
+            }
         }
 
         private boolean isWasted() {

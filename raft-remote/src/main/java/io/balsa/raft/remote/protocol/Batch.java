@@ -30,6 +30,12 @@ public record Batch(String cluster, int waitMillis, int directoryChecksum, List<
     /** In a response, the node's {@code maxQueueDelay} in milliseconds, if it has one. */
     public static final String MAX_QUEUE_DELAY_HEADER = "Balsa-Max-Queue-Delay";
 
+    /** For how many milliseconds the batch's last caller of a query waits. A client that is cut off cannot withdraw its queries. */
+    public static final String QUERY_TIMEOUT_HEADER = "Balsa-Query-Timeout";
+
+    /** In a response that has to wait for queries, the id by which a {@link Withdrawal} names the batch. */
+    public static final String ID_HEADER = "Balsa-Batch";
+
     public static final int MAX_ITEMS = 1024;
 
     /** How many items a client puts into a batch, which leaves a place for the {@link HistoryTrailer}. */

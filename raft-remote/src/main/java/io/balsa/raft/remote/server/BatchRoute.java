@@ -9,6 +9,7 @@ import io.balsa.raft.remote.http.Route;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.TakesLargeBatches;
+import io.balsa.raft.remote.protocol.Withdrawal;
 import io.balsa.raft.remote.routing.Router;
 import io.balsa.raft.runtime.request.Patience;
 import java.io.IOException;
@@ -52,9 +53,10 @@ public final class BatchRoute {
         // Hundreds of threads that validate at once would starve the consensus thread.
         Semaphore cores = new Semaphore(Math.max(2, Runtime.getRuntime().availableProcessors() / 2), true);
         RouteShares shares = new RouteShares(limits);
+        SlowBatches slow = new SlowBatches();
         String delayMillis = Long.toString(Math.max(1, maxQueueDelay.toMillis()));
         Route.Handler handler = request -> {
-            Response response = handle(dispatcher, cores, shares, request);
+            Response response = handle(dispatcher, cores, shares, slow, request);
             return maxQueueDelay.isZero() ? response : response.with(Batch.MAX_QUEUE_DELAY_HEADER, delayMillis);
         };
         return new Route(
@@ -68,16 +70,21 @@ public final class BatchRoute {
                 Route.Scope.ANY_GROUPS);
     }
 
-    private static Response handle(Dispatcher dispatcher, Semaphore cores, RouteShares shares, Request request)
+    private static Response handle(
+            Dispatcher dispatcher, Semaphore cores, RouteShares shares, SlowBatches slow, Request request)
             throws InterruptedException {
         long arrivalNanos = System.nanoTime();
         Batch batch;
         BatchStream stream;
         try {
             batch = decode(request, Batch::decode);
+            request.header(Withdrawal.HEADER).ifPresent(slow::withdraw);
+            long queryTimeoutNanos =
+                    nanosOf(request, Batch.QUERY_TIMEOUT_HEADER).orElse(Patience.UNLIMITED_NANOS);
             RouteShares.Ticket ticket = shares.open(batch.items(), request.body().length);
             try {
-                stream = new BatchStream(batch, start(dispatcher, cores, batch, ticket, request), ticket, arrivalNanos);
+                RunningBatch running = start(dispatcher, cores, batch, ticket, request);
+                stream = new BatchStream(batch, running, ticket, arrivalNanos, queryTimeoutNanos);
             } catch (Throwable e) {
                 ticket.close();
                 throw e;
@@ -85,7 +92,8 @@ public final class BatchRoute {
         } catch (HttpProblem problem) {
             return problem.response().with(Router.REFUSED, "true");
         }
-        return respond(dispatcher, request, batch, stream);
+        Response response = respond(dispatcher, request, batch, stream);
+        return stream.running.hasPendingReads() ? response.with(Batch.ID_HEADER, slow.add(stream.running)) : response;
     }
 
     /** Waits for the first replies. The response, or a failure, closes the running batch. */

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /** Collects a batch's replies from apply threads for the one thread that started it, and holds their budget. */
 public final class RunningBatch implements AutoCloseable {
@@ -58,6 +59,7 @@ public final class RunningBatch implements AutoCloseable {
     private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
     private final Map<Integer, Consumer<Reply>> beforeReplies = new ConcurrentHashMap<>(); // by item
     private final Map<RaftNode, Commands> commands = new HashMap<>(); // starting thread only
+    private final List<Runnable> onClose = new ArrayList<>(2); // likewise
     private final BitSet answered = new BitSet();
     private List<Reply> ready = new ArrayList<>();
     private int unanswered;
@@ -69,7 +71,6 @@ public final class RunningBatch implements AutoCloseable {
     private boolean wakeOnAny;
     private boolean wakeOnResult;
     private boolean closed;
-    private Runnable onClose = () -> {};
 
     RunningBatch(Batch batch, Optional<Patience> patience, ReplyBudget budget, Reply directory) {
         this.patience = patience;
@@ -177,6 +178,16 @@ public final class RunningBatch implements AutoCloseable {
     void cancelReads() {
         for (Read read : reads) {
             if (read.isWaiting()) {
+                read.future.cancel(false);
+            }
+        }
+    }
+
+    /** Withdraws the unanswered reads at these positions, which stops those that are running. Any thread may call it. */
+    void withdraw(IntPredicate positions, String reason) {
+        for (Read read : reads) {
+            if (positions.test(read.item) && !read.future.isDone()) {
+                add(Reply.of(read.item, Reply.Status.UNAVAILABLE, reason));
                 read.future.cancel(false);
             }
         }
@@ -333,12 +344,12 @@ public final class RunningBatch implements AutoCloseable {
         withdrawReads();
     }
 
-    /** Sets what the thread that started the batch runs when it closes it. */
+    /** Adds to what the thread that started the batch runs when it closes it. */
     void onClose(Runnable action) {
-        onClose = action;
+        onClose.add(action);
     }
 
-    /** Withdraws unanswered reads. Commands may still be applied. */
+    /** Withdraws unanswered reads, which stops those that are running. Commands may still be applied. */
     @Override
     public void close() {
         synchronized (this) {
@@ -347,7 +358,7 @@ public final class RunningBatch implements AutoCloseable {
             budget.release(reservedBytes, reservedBytes);
             reservedBytes = 0;
         }
-        onClose.run();
+        onClose.forEach(Runnable::run);
         withdrawReads();
     }
 

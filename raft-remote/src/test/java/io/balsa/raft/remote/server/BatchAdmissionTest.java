@@ -40,7 +40,8 @@ class BatchAdmissionTest {
     void aCommandsReplyOvertakesLargeAnswersWhoseSpaceIsFreedOnceWritten() throws InterruptedException {
         List<Item> items = List.of(READ, READ, READ, READ, READ, READ, COMMAND);
         RunningBatch running = start(items);
-        BatchStream stream = new BatchStream(batchOf(items), running, shares.open(items, 0), System.nanoTime());
+        BatchStream stream =
+                new BatchStream(batchOf(items), running, shares.open(items, 0), System.nanoTime(), Long.MAX_VALUE);
         for (int item = 0; item < 6; item++) {
             assertThat(running.reserveAnswer(ANSWER_BYTES)).isTrue();
             running.add(new Reply(item, Reply.Status.OK, new byte[ANSWER_BYTES]));
