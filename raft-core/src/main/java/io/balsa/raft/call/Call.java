@@ -149,7 +149,15 @@ public final class Call {
     public Call restoring() {
         return isBesideState()
                 ? new Call(
-                        Kind.RESTORE, NO_LEVEL, format, applicationLevel, forked, 0, onProgress, onLoss, Cancellation.NEVER)
+                        Kind.RESTORE,
+                        NO_LEVEL,
+                        format,
+                        applicationLevel,
+                        forked,
+                        0,
+                        onProgress,
+                        onLoss,
+                        Cancellation.NEVER)
                 : this;
     }
 

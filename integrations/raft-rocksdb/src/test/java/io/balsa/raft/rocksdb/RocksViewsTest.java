@@ -8,6 +8,8 @@ import io.balsa.raft.Command;
 import io.balsa.raft.CorruptStateException;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.RecordChanges;
+import io.balsa.raft.call.Call;
+import io.balsa.raft.call.Cancellation;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
@@ -139,6 +142,23 @@ class RocksViewsTest {
         write(2);
 
         assertThat(ask(view)).isEqualTo(ROWS);
+    }
+
+    @Test
+    void stopsItsScanAtTheNextRowOnceItIsAbandonedAsOneOnTheApplyThreadDoes() {
+        AtomicLong visited = new AtomicLong();
+        reader = view -> {
+            view.scan(new byte[0], (key, value) -> visited.incrementAndGet() > 0);
+            return 0L;
+        };
+
+        for (QueryHandler handler : List.of(capture(), (QueryHandler) machine)) {
+            visited.set(0);
+            Call call = Call.NONE.stoppedBy(new Cancellation(() -> visited.get() >= 3));
+
+            assertThatThrownBy(() -> call.run(() -> ask(handler))).isInstanceOf(CancellationException.class);
+            assertThat(visited).hasValue(3);
+        }
     }
 
     @Test
