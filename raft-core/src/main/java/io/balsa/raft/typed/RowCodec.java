@@ -32,13 +32,22 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
         return Utf8Codecs.STANDARD.equals(keys) ? new RowCodec<>(table, (Codec<K>) Utf8Codecs.LOSSLESS, values) : this;
     }
 
-    /** Only the key's own fault counts here. A corrected codec would replay the command differently. */
+    /** Only the key's own fault counts here, and none of its codec. */
     @SuppressWarnings("SelfComparison")
     void requireComparable(K key) {
         try {
             var unused = key.compareTo(key);
         } catch (RuntimeException e) {
             throw refusal(key, "a key that cannot be compared with itself", e);
+        }
+    }
+
+    boolean isComparable(K key) {
+        try {
+            requireComparable(key);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
         }
     }
 

@@ -35,7 +35,8 @@ record TableRows<K extends Comparable<? super K>, V>(RowCodec<K, V> codec, RowTr
                 }
             } catch (IllegalArgumentException e) {
                 String fault = e.getMessage() + "; correct the codec, or remove the row with a command";
-                throw new IOException(fault, new ValueLoss.Refusal(fault, e));
+                // No command can remove a key that is not comparable, so it must not block an activation for ever.
+                throw new IOException(fault, codec.isComparable(row.getKey()) ? new ValueLoss.Refusal(fault, e) : e);
             }
             writeBytes(out, codec.keys().encode(row.getKey()));
             int length = RowCodec.valueLength(row.getValue());
