@@ -51,7 +51,11 @@ final class KeptValueFormatTest {
             get(node.features().activate(new Levels(Levels.LATEST_LIBRARY, 1)));
             assertThat(seen)
                     .contains("apply " + encoding + " at level " + firstLevel)
-                    .allMatch(call -> call.endsWith(" " + firstLevel));
+                    .filteredOn(call -> !call.endsWith(" " + firstLevel))
+                    .as("the trial of a snapshot")
+                    .containsExactlyInAnyOrder(
+                            "capture " + encoding + " at level " + Levels.LATEST_LIBRARY,
+                            "write " + encoding + " at level " + Levels.LATEST_LIBRARY);
             seen.clear();
             get(node.snapshots().covering(get(node.readIndex())));
         }
