@@ -195,9 +195,13 @@ final class UnsavedFieldsTest {
                 this.ids = ids;
             }
 
+            Set<Long> seen() {
+                return seen;
+            }
+
             @Override
             protected Long execute(Long key) {
-                seen.add(key * 2);
+                seen().add(key * 2);
                 names.put(key, key > 0 ? "order " + key : new String(new char[] {'-'}));
                 totals[0] += key;
                 return ids.incrementAndGet();
@@ -226,7 +230,7 @@ final class UnsavedFieldsTest {
             }
         }
 
-        assertRefused(Own::new, "its field recent holds a mutable List", "its field random holds a mutable Random");
+        assertRefused(Own::new, "its field recent holds a mutable container", "its field random holds a mutable container");
     }
 
     private static final class Working extends Orders {

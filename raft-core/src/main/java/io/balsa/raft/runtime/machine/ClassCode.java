@@ -7,8 +7,9 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/** Reads the methods of a class from its class file, as chapter 4 of the Java Virtual Machine Specification defines it. */
+/** Reads the fields and methods of a class from its class file, as chapter 4 of the Java Virtual Machine Specification defines it. */
 final class ClassCode {
 
     /** A field or a method, as code refers to it. The owner is in the internal form, such as {@code java/util/Map}. */
@@ -17,6 +18,23 @@ final class ClassCode {
         /** Equal for a method and its overrides. */
         String signature() {
             return name + descriptor;
+        }
+    }
+
+    /** A field's declaration. */
+    record Field(String name, String descriptor, int flags, boolean isAnnotated) {
+
+        private static final int STATIC = 0x8;
+        private static final int FINAL = 0x10;
+        private static final int TRANSIENT = 0x80;
+        private static final int SYNTHETIC = 0x1000;
+
+        boolean isOrdinary() {
+            return (flags & (STATIC | TRANSIENT | SYNTHETIC)) == 0;
+        }
+
+        boolean isFinal() {
+            return (flags & FINAL) != 0;
         }
     }
 
@@ -30,14 +48,15 @@ final class ClassCode {
 
     private final ByteBuffer bytes;
     private final int[] constants; // the offset of each, behind its tag
+    private final List<Field> fields = new ArrayList<>();
     private final List<MethodCode> methods = new ArrayList<>();
     private final List<List<Member>> callSites = new ArrayList<>();
 
     /** Empty for a class that has no file, such as a lambda or a generated proxy. */
-    static List<MethodCode> methodsOf(Class<?> type) throws IOException {
+    static Optional<ClassCode> of(Class<?> type) throws IOException {
         // A module does not encapsulate its class files, so this needs no opened package.
         try (InputStream in = type.getResourceAsStream("/" + internalName(type) + ".class")) {
-            return in == null ? List.of() : new ClassCode(in.readAllBytes(), internalName(type)).methods;
+            return in == null ? Optional.empty() : Optional.of(new ClassCode(in.readAllBytes(), internalName(type)));
         }
     }
 
@@ -51,8 +70,8 @@ final class ClassCode {
         readConstants();
         skip(3 * Short.BYTES); // the flags, the class and its superclass
         skip(next() * Short.BYTES); // the interfaces
-        readMembers(owner); // the fields, which have no code
-        readMembers(owner);
+        readFields();
+        readMethods(owner);
         for (int left = next(); left > 0; left--) {
             String attribute = text(next());
             int end = bytes.getInt() + bytes.position();
@@ -75,7 +94,21 @@ final class ClassCode {
         }
     }
 
-    private void readMembers(String owner) {
+    private void readFields() {
+        for (int members = next(); members > 0; members--) {
+            int flags = next();
+            String name = text(next());
+            String descriptor = text(next());
+            boolean isAnnotated = false;
+            for (int left = next(); left > 0; left--) {
+                isAnnotated |= text(next()).equals("RuntimeVisibleAnnotations");
+                skip(bytes.getInt());
+            }
+            fields.add(new Field(name, descriptor, flags, isAnnotated));
+        }
+    }
+
+    private void readMethods(String owner) {
         for (int members = next(); members > 0; members--) {
             int flags = next();
             Member member = new Member(owner, text(next()), text(next()));
@@ -112,6 +145,14 @@ final class ClassCode {
 
     private void skip(int count) {
         bytes.position(bytes.position() + count);
+    }
+
+    List<Field> fields() {
+        return fields;
+    }
+
+    List<MethodCode> methods() {
+        return methods;
     }
 
     /** The field or method of this constant. */

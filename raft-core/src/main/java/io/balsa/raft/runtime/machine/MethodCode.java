@@ -4,6 +4,8 @@ import io.balsa.raft.runtime.machine.ClassCode.Member;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** Finds what one method calls and what it does to instance fields, in the instructions of chapter 6 of the JVM specification. */
 final class MethodCode {
@@ -24,6 +26,9 @@ final class MethodCode {
     private static final int BRIDGE = 0x40;
     private static final int SYNTHETIC = 0x1000;
 
+    private static final int GETTER_BYTES = 5;
+
+    private static final int ALOAD_0 = 42;
     private static final int FIRST_ARRAY_STORE = 79;
     private static final int LAST_ARRAY_STORE = 86;
     private static final int IINC = 132;
@@ -103,7 +108,15 @@ final class MethodCode {
         return targets;
     }
 
-    List<FieldUse> fieldUses() {
+    /** The field that this method returns, if it does nothing else. Kotlin reads an open property through such a method. */
+    Optional<Member> returnedField() {
+        return code.limit() == GETTER_BYTES && opcode(0) == ALOAD_0 && opcode(1) == GETFIELD
+                ? Optional.of(owner.member(operand(1)))
+                : Optional.empty();
+    }
+
+    /** @param getters gives the field that a called method returns, if it is a getter */
+    List<FieldUse> fieldUses(Function<Member, Optional<Member>> getters) {
         List<FieldUse> uses = new ArrayList<>();
         boolean isNew = false;
         for (int at = 0; at < code.limit(); at = after(at)) {
@@ -111,6 +124,9 @@ final class MethodCode {
                 uses.add(useOf(owner.member(operand(at)), after(at)));
             } else if (opcode(at) == PUTFIELD) {
                 uses.add(new FieldUse(owner.member(operand(at)), isNew ? Action.ASSIGN_NEW : Action.ASSIGN, ""));
+            } else if (isCall(opcode(at))) {
+                int next = after(at);
+                getters.apply(owner.member(operand(at))).ifPresent(field -> uses.add(useOf(field, next)));
             }
             isNew = opcode(at) == CHECKCAST ? isNew : endsCreation(at);
         }

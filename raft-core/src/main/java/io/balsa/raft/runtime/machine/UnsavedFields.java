@@ -3,21 +3,22 @@ package io.balsa.raft.runtime.machine;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.FileSnapshots;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.runtime.machine.ClassCode.Field;
 import io.balsa.raft.runtime.machine.ClassCode.Member;
 import io.balsa.raft.runtime.machine.MethodCode.Action;
 import io.balsa.raft.runtime.machine.MethodCode.FieldUse;
 import java.io.IOException;
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -53,8 +54,7 @@ public final class UnsavedFields {
             try {
                 return new UnsavedFields(type).find();
             } catch (IOException | IndexOutOfBoundsException | IllegalArgumentException | LinkageError e) {
-                // A class file of a later Java, or a field of an absent type, must not keep a sound service
-                // from starting.
+                // A class file of a later Java must not keep a sound service from starting.
                 LoggerFactory.getLogger("io.balsa.raft")
                         .warn("Cannot read the code of {}; make sure that its fields hold no state", type.getName(), e);
                 return List.of();
@@ -65,7 +65,9 @@ public final class UnsavedFields {
     private final Class<?> type;
     private final List<Class<?>> hierarchy = new ArrayList<>();
     private final Set<String> owners;
+    private final List<Field> fields = new ArrayList<>();
     private final List<MethodCode> methods = new ArrayList<>();
+    private final Map<String, Member> getters = new HashMap<>(); // the returned fields, by signature
 
     /** Throws {@link IllegalStateException} if this typed state machine has such a field. */
     public static void refuseBesideTables(Class<?> machine) {
@@ -99,23 +101,23 @@ public final class UnsavedFields {
         nests.removeIf(member ->
                 !hierarchy.contains(member) && hierarchy.stream().anyMatch(own -> own.isAssignableFrom(member)));
         owners = hierarchy.stream().map(ClassCode::internalName).collect(Collectors.toSet());
-        if (fields().findAny().isPresent()) {
-            for (Class<?> member : nests) {
-                methods.addAll(ClassCode.methodsOf(member));
+        for (Class<?> member : nests) {
+            ClassCode.of(member).ifPresent(code -> {
+                methods.addAll(code.methods());
+                if (hierarchy.contains(member)) {
+                    code.fields().stream().filter(Field::isOrdinary).forEach(fields::add);
+                }
+            });
+        }
+        for (MethodCode code : methods) {
+            if (owners.contains(code.method().owner())) {
+                code.returnedField().ifPresent(field -> getters.put(code.method().signature(), field));
             }
         }
     }
 
     private static boolean isOfApplication(Class<?> type) {
         return type != Object.class && !TYPED_BASES.contains(type.getName());
-    }
-
-    private Stream<Field> fields() {
-        return hierarchy.stream()
-                .flatMap(declaring -> Stream.of(declaring.getDeclaredFields()))
-                .filter(field -> !field.isSynthetic()
-                        && !Modifier.isStatic(field.getModifiers())
-                        && !Modifier.isTransient(field.getModifiers()));
     }
 
     private List<String> find() {
@@ -127,22 +129,21 @@ public final class UnsavedFields {
         List<FieldUse> ofConstructors = usesIn(methods.stream().filter(MethodCode::isConstructor));
         List<FieldUse> ofOthers = usesIn(methods.stream().filter(code -> !code.isConstructor()));
         List<String> found = new ArrayList<>();
-        for (Field field : fields().toList()) {
-            boolean isContainer = isContainer(field.getType());
+        for (Field field : fields) {
+            boolean isContainer = isContainer(field.descriptor());
             if (has(ofRestore, field, use -> isContainer || isAssignment(use))) {
                 continue;
             }
-            boolean isInjected = (!Modifier.isFinal(field.getModifiers()) && field.getAnnotations().length > 0)
+            boolean isInjected = (!field.isFinal() && field.isAnnotated())
                     || has(ofOthers, field, use -> use.action() == Action.ASSIGN);
             boolean isOnlyForOthers = has(ofOthers, field, use -> true) && !has(ofChanges, field, use -> true);
             if (has(ofChanges, field, use -> isAssignment(use) || (isContainer && isMutation(use)))) {
-                found.add("commands change its field " + field.getName());
+                found.add("commands change its field " + field.name());
             } else if (isContainer
                     && !isInjected
                     && !isOnlyForOthers
                     && has(ofConstructors, field, use -> use.action() == Action.ASSIGN_NEW)) {
-                found.add("its field " + field.getName() + " holds a mutable "
-                        + field.getType().getSimpleName());
+                found.add("its field " + field.name() + " holds a mutable container");
             }
         }
         return List.copyOf(found);
@@ -207,13 +208,17 @@ public final class UnsavedFields {
     }
 
     private List<FieldUse> usesIn(Stream<MethodCode> code) {
-        return code.flatMap(method -> method.fieldUses().stream())
+        return code.flatMap(method -> method.fieldUses(this::fieldOfGetter).stream())
                 .filter(use -> owners.contains(use.field().owner()))
                 .toList();
     }
 
+    private Optional<Member> fieldOfGetter(Member called) {
+        return owners.contains(called.owner()) ? Optional.ofNullable(getters.get(called.signature())) : Optional.empty();
+    }
+
     private static boolean has(List<FieldUse> uses, Field field, Predicate<FieldUse> test) {
-        return uses.stream().anyMatch(use -> use.field().name().equals(field.getName()) && test.test(use));
+        return uses.stream().anyMatch(use -> use.field().name().equals(field.name()) && test.test(use));
     }
 
     private static boolean isAssignment(FieldUse use) {
@@ -225,9 +230,18 @@ public final class UnsavedFields {
                 || MUTATOR.matcher(use.called()).matches();
     }
 
-    private static boolean isContainer(Class<?> declared) {
-        return declared.isArray()
-                || declared.getPackageName().equals("java.util.concurrent.atomic")
-                || CONTAINERS.stream().anyMatch(container -> container.isAssignableFrom(declared));
+    private boolean isContainer(String descriptor) {
+        if (descriptor.startsWith("[") || descriptor.startsWith("Ljava/util/concurrent/atomic/")) {
+            return true;
+        } else if (!descriptor.startsWith("L")) {
+            return false;
+        }
+        String name = descriptor.substring(1, descriptor.length() - 1).replace('/', '.');
+        try {
+            Class<?> declared = Class.forName(name, /* initialize= */ false, type.getClassLoader());
+            return CONTAINERS.stream().anyMatch(container -> container.isAssignableFrom(declared));
+        } catch (ClassNotFoundException ofAnAbsentDependency) {
+            return false;
+        }
     }
 }
