@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -78,14 +79,13 @@ class LostDisksTest {
 
     @Test
     void noCommandChoosesBetweenTwoHistories(@TempDir Path directory) {
-        cluster.stop(1);
-        cluster.wipe(2, 3);
-        List<Member> members = List.of(cluster.member(2), cluster.member(3)); // against the advice in their health
-        List.of(2, 3).forEach(id -> cluster.host(id).create(0, members).join());
-        await().atMost(cluster.patience)
-                .until(() -> cluster.host(2).group(0).historyId().isPresent());
-
-        cluster.start(1);
+        List<Member> members = List.of(cluster.member(1), cluster.member(2), cluster.member(3));
+        cluster.withEmptyStore(1, () -> {
+            cluster.wipe(2, 3);
+            List.of(1, 2, 3).forEach(id -> cluster.host(id).create(0, members).join());
+            await().atMost(cluster.patience).until(() -> Stream.of(2, 3)
+                    .allMatch(id -> cluster.host(id).group(0).historyId().isPresent()));
+        });
 
         cluster.eventually(23, "doctor", "group 0 exists twice");
         assertThat(cluster.balsa(23, "doctor --may-stop 1")).contains("exists twice");

@@ -107,6 +107,16 @@ final class ShardCluster implements AutoCloseable {
         start(ids);
     }
 
+    /** Runs the action while an in-memory host has an empty store, and then restarts the host on its own store. */
+    void withEmptyStore(int id, Runnable action) {
+        HostStorage own = stores.get(id);
+        wipe(id);
+        action.run();
+        stop(id);
+        stores.put(id, own);
+        start(id);
+    }
+
     /** Restarts an in-memory host as if it had crashed before it recorded any commit. */
     void restartWithoutCommitRecords(int id) {
         Map<Integer, NodeIdentity> identities = new HashMap<>();

@@ -217,8 +217,9 @@ class DoctorTest {
     @DisplayName("names a lagging server")
     void reportsALaggingServer() throws Exception {
         SlowState slow = new SlowState();
-        cluster.start(1, "balsa", new KvStateMachine(), disk -> disk);
-        cluster.start(2, "balsa", new KvStateMachine(), disk -> disk);
+        cluster.startAll();
+        awaitFinding(Finding.HEALTHY, "");
+        cluster.stop(3);
         awaitFinding(Finding.SERVER_DOWN, "");
         cluster.start(3, "balsa", slow, disk -> disk);
 

@@ -46,7 +46,7 @@ class TraceValidationTest {
 
     @Test
     @Tag("long")
-    void aVoterInAnEmptySeatMayNotCampaignWithEntries(@TempDir Path directory) throws Exception {
+    void aFirstLeaderNeedsEveryVoter(@TempDir Path directory) throws Exception {
         String run = """
                 << \\* seed 1, servers 3, voters 3, terms 2
                 <<"Campaign", 1>>,
@@ -55,16 +55,11 @@ class TraceValidationTest {
                 <<"Vote", 2, <<1, <<0, 0>>>>>>,
                 <<"Sync", 2>>,
                 <<"Sync", 2>>,
-                <<"Bootstrap", 1, [voters |-> {<<1, 1>>, <<2, 1>>, <<3, 0>>}, old |-> {}]>>,
-                <<"Accept", 2, 0, 1, <<1, 1>>>>,
-                <<"AdoptTerm", 3, 1>>,
-                <<"Accept", 3, 0, 1, <<1, 1>>>>,
-                <<"Campaign", 2>>,
-                <<"Campaign", 3>> >>""";
+                <<"Bootstrap", 1, [voters |-> {<<1, 1>>, <<2, 1>>, <<3, 1>>}, old |-> {}]>> >>""";
 
         List<Optional<String>> rejections = TraceValidation.check(List.of(run), directory);
 
-        assertThat(rejections).containsExactly(Optional.of("seed 1, step 12: <<\"Campaign\", 3>> >>"));
+        assertThat(rejections).singleElement().asString().contains("seed 1, step 7: <<\"Bootstrap\", 1");
     }
 
     @Test
@@ -78,18 +73,21 @@ class TraceValidationTest {
                 <<"Vote", 2, <<1, <<0, 0>>>>>>,
                 <<"Sync", 2>>,
                 <<"Sync", 2>>,
+                <<"AdoptTerm", 3, 1>>,
+                <<"Vote", 3, <<1, <<0, 0>>>>>>,
+                <<"Sync", 3>>,
+                <<"Sync", 3>>,
                 <<"Bootstrap", 1, [voters |-> {<<1, 1>>, <<2, 1>>, <<3, 1>>}, old |-> {}]>>,
                 <<"Accept", 2, 0, 1, <<1, 1>>>>,
                 <<"Sync", 2>>,
                 <<"Wipe", 2, <<0, 0, <<0, 0>>, 0, <<0, 0>>>>>>,
                 <<"AdoptTerm", 2, 1>>,
                 <<"BeginRepair", 2>>,
-                <<"AdoptTerm", 3, 1>>,
                 <<"BeginRepair", 3>> >>""";
 
         List<Optional<String>> rejections = TraceValidation.check(List.of(run), directory);
 
-        assertThat(rejections).containsExactly(Optional.of("seed 1, step 14: <<\"BeginRepair\", 3>> >>"));
+        assertThat(rejections).containsExactly(Optional.of("seed 1, step 17: <<\"BeginRepair\", 3>> >>"));
     }
 
     @Test
