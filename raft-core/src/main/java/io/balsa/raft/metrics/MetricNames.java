@@ -40,8 +40,10 @@ record MetricNames(MetricVisitor visitor) {
         gauge("raft_oldest_write_seconds", "Age of the oldest pending write", seconds(queues.oldestWrite()));
         gauge("raft_apply_lag_seconds", "How far the state machine is behind", seconds(queues.applyLag()));
         gauge("raft_queue_delay_seconds", "Wait of the oldest queued command", seconds(queues.queueDelay()));
-        gauge("raft_first_differing_index", "Where writes, or results without a majority, first differed, or 0", (double)
-                metrics.firstDifferingIndex());
+        gauge(
+                "raft_first_differing_index",
+                "Where writes, or results without a majority, first differed, or 0",
+                (double) metrics.firstDifferingIndex());
         metrics.peers().forEach(this::visit);
     }
 

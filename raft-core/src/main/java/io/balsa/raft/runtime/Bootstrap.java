@@ -126,7 +126,8 @@ record Bootstrap(StoredState state, StoreOrigin origin) {
     /** The core's rules for a bootstrap. */
     Bootstrapping rules(FirstEntries firstEntries, boolean explicit) {
         boolean automatic = FirstElection.isAutomatic(explicit, origin, state.initialMembership());
-        // Only a cluster's sole member starts its log with this entry. Later no-ops repeat it, and every peer must decode those.
+        // Only a cluster's sole member starts its log with this entry. Later no-ops repeat it, and every peer must
+        // decode those.
         int library = state.initialMembership().members().size() == 1 ? Integer.MAX_VALUE : PeerLevel.REQUIRED;
         return new Bootstrapping(origin.marked(), automatic, firstEntries.naming(Map.of(), library));
     }

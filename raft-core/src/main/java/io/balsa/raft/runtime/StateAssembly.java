@@ -110,7 +110,12 @@ final class StateAssembly {
                 new HistoryGate(core, groupLog, rules, links, stamper, probes, health),
                 new BootstrapGuard(core, groupLog, rules, firstEntries, probes, clock),
                 new BootstrapHealth(
-                        core, rules, parts.options().selfManaged().isPresent(), nodeLog, timeoutNanos, clock.nanoTime()));
+                        core,
+                        rules,
+                        parts.options().selfManaged().isPresent(),
+                        nodeLog,
+                        timeoutNanos,
+                        clock.nanoTime()));
     }
 
     private GroupLog groupLog(StoredState stored, long evidence) {

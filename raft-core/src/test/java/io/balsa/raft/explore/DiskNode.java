@@ -233,7 +233,9 @@ final class DiskNode {
         log = new GroupLog(storage, stored, Optional.empty());
         log.recallCommitted(origin.heardOf());
         Bootstrapping bootstrapping = new Bootstrapping(
-                origin.marked(), FirstElection.isAutomatic(explicit, origin, INITIAL), firstEntries.naming(Map.of(), Levels.LATEST_LIBRARY));
+                origin.marked(),
+                FirstElection.isAutomatic(explicit, origin, INITIAL),
+                firstEntries.naming(Map.of(), Levels.LATEST_LIBRARY));
         core = new RaftCore(self, SETTINGS, stored, () -> Long.MAX_VALUE / 2, 0, bootstrapping);
         core.recall(CommitRecord.NONE, newStoreId != 0);
         core.step(new Input.InitialStores(log.initialStores()));
@@ -257,7 +259,10 @@ final class DiskNode {
             case TIME_OUT -> !leads && !core.isUnderRepair() && core.seats().mayCampaign(!scope.has(Option.EXPLICIT));
             case BOOTSTRAP -> scope.has(Option.EXPLICIT) && core.lastIndex() == 0;
             case GREET -> scope.has(Option.SELF_MANAGED) && (survey.isActive() || survey.lacksStoreIds());
-            case PROBE -> !leads && (core.seats().isUnconfirmed() || !rules.election().awaited().isEmpty());
+            case PROBE ->
+                !leads
+                        && (core.seats().isUnconfirmed()
+                                || !rules.election().awaited().isEmpty());
             case STOP_WAITING -> startsByMajority && !rules.election().awaited().isEmpty();
             case HEARTBEAT -> leads;
             case PROPOSE -> leads && log.isEstablished();
@@ -304,7 +309,9 @@ final class DiskNode {
                 peers.forEach(peer ->
                         post(peer, new Hello(core.commitIndex()), gate.stamper().stamp(peer)));
             case PROBE -> {
-                rules.election().awaited().forEach(peer -> gate.probe(peer, rules.election().nonce()));
+                rules.election()
+                        .awaited()
+                        .forEach(peer -> gate.probe(peer, rules.election().nonce()));
                 if (core.seats().isUnconfirmed()) {
                     peers.forEach(peer -> gate.probe(peer, rules.seatProbes().nonce()));
                 }
@@ -326,7 +333,8 @@ final class DiskNode {
     /** Wins by a majority, as an earlier release did, by inventing what is missing. A voter of an unknown store gets an empty seat. */
     private void doWithout(NodeId voter) {
         long store = rules.election().stores().getOrDefault(voter, 0L);
-        Stamp empty = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, store, 0, Readiness.READY);
+        Stamp empty =
+                new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, store, 0, Readiness.READY);
         rules.judge(empty, new LevelReply(voter, self, rules.election().nonce()));
         gate.deliver(new RequestVoteReply(core.currentTerm(), voter, self, true, store, 0), empty);
     }

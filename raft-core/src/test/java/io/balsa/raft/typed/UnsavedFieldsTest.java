@@ -230,7 +230,8 @@ final class UnsavedFieldsTest {
             }
         }
 
-        assertRefused(Own::new, "its field recent holds a mutable container", "its field random holds a mutable container");
+        assertRefused(
+                Own::new, "its field recent holds a mutable container", "its field random holds a mutable container");
     }
 
     private static final class Working extends Orders {

@@ -170,7 +170,8 @@ class WrappedViewsTest {
 
     @Test
     void isUsedIfTheWrapperRunsItOnAnotherThread() {
-        UnaryOperator<QueryHandler> moving = view -> query -> CompletableFuture.supplyAsync(() -> view.query(query)).join();
+        UnaryOperator<QueryHandler> moving = view ->
+                query -> CompletableFuture.supplyAsync(() -> view.query(query)).join();
 
         assertThat(answersOf(mapping(wrapped(""), moving))).containsOnly(" on a view");
         assertThat(answersOf(mapping(wrapped("M"), moving))).containsOnly("M on a view");
@@ -202,7 +203,8 @@ class WrappedViewsTest {
             }
         };
 
-        assertThat(answersOf(mapping(guard, view -> query -> view.query(query.clone())))).containsOnly("forbidden");
+        assertThat(answersOf(mapping(guard, view -> query -> view.query(query.clone()))))
+                .containsOnly("forbidden");
     }
 
     @Test

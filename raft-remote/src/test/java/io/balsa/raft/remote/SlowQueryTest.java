@@ -136,10 +136,9 @@ class SlowQueryTest {
         try (RaftClient client = client(Duration.ofSeconds(60))) {
             RemoteGroup group = client.group(0);
             var together = group.read(ReadPolicy.LOCAL, "slow".getBytes(UTF_8))
-                    .thenApply(
-                            onClientThread -> List.of(
-                                    group.read(ReadPolicy.LOCAL, "late, cancelled".getBytes(UTF_8)),
-                                    group.read(ReadPolicy.LOCAL, "late, wanted".getBytes(UTF_8))));
+                    .thenApply(onClientThread -> List.of(
+                            group.read(ReadPolicy.LOCAL, "late, cancelled".getBytes(UTF_8)),
+                            group.read(ReadPolicy.LOCAL, "late, wanted".getBytes(UTF_8))));
             release.complete(null);
             var reads = together.join();
             await().until(() -> ran.size() == 2 && pendingReads() == 2);

@@ -38,7 +38,8 @@ final class UnresolvedTokenTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"$2b$10$N9qo8uLOickgx2ZM", "k3${x}9Qz!p0w8e7r6t5", "%k39Qz!p0w8e7r6t5%", "$k39QzXp0w8e7r6t5"})
+    @ValueSource(
+            strings = {"$2b$10$N9qo8uLOickgx2ZM", "k3${x}9Qz!p0w8e7r6t5", "%k39Qz!p0w8e7r6t5%", "$k39QzXp0w8e7r6t5"})
     void aRandomTokenMayHoldTheSameCharacters(String token) throws IOException {
         Path grants = grantTo(token);
 

@@ -108,8 +108,8 @@ final class SeedRuns<M extends StateMachine> {
 
     private SeedRun run(long seed, Application<M> application, Optional<TextTrace> trace) {
         Plan plan = simulation.plan(seed);
-        CommandWorkload<M> workload = new CommandWorkload<>(
-                application, plan.config().maxCommandBytes(), trace.map(text -> text::logNow));
+        CommandWorkload<M> workload =
+                new CommandWorkload<>(application, plan.config().maxCommandBytes(), trace.map(text -> text::logNow));
         ClusterRun run = new ClusterRun(plan, new SeededDecisions(plan), workload, trace.map(text -> text));
         simulation.clientSetup().ifPresent(run::addClients);
         application
@@ -121,8 +121,8 @@ final class SeedRuns<M extends StateMachine> {
             RunResult result = run.run();
             Optional<UserFault> closeFailure = workload.closeMachines();
             if (workload.requiredLevel() > application.level()) {
-                trace.ifPresent(text -> text.logNow(
-                        "seed " + seed, "starts again at application level " + workload.requiredLevel()));
+                trace.ifPresent(text ->
+                        text.logNow("seed " + seed, "starts again at application level " + workload.requiredLevel()));
                 return run(seed, application.withLevel(workload.requiredLevel()), trace);
             }
             return new SeedRun(

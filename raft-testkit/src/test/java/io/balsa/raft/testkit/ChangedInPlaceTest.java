@@ -94,7 +94,8 @@ class ChangedInPlaceTest {
             var failure = assertThatThrownBy(() -> account.add(-160)).as("%s", style);
 
             if (style == Style.IN_PLACE || style == Style.IN_PLACE_AND_SET) {
-                failure.isInstanceOf(AssertionError.class).hasMessageContaining(FINDING + " " + Account.class.getName());
+                failure.isInstanceOf(AssertionError.class)
+                        .hasMessageContaining(FINDING + " " + Account.class.getName());
             } else {
                 failure.isInstanceOf(CommandFailedException.class);
                 assertThat(account.read(0L)).isEqualTo(100);

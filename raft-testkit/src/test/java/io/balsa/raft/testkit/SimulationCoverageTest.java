@@ -93,7 +93,8 @@ class SimulationCoverageTest {
         Simulation<BoxOffice> simulation = selling("a", "2a", "3a");
 
         simulation
-                .invariant(office -> office.sold.range().stream().allMatch(row -> row.getValue().equals("level 3")))
+                .invariant(office -> office.sold.range().stream()
+                        .allMatch(row -> row.getValue().equals("level 3")))
                 .run()
                 .assertPassed();
         assertThat(failureOf(simulation.invariant(office -> !office.sold.contains("3a")))

@@ -199,7 +199,9 @@ final class ProtobufGuideTest {
     private static Value nested(int documents) {
         return documents == 0
                 ? Value.newBuilder().setBoolValue(true).build()
-                : Value.newBuilder().setStructValue(mapOf(nested(documents - 1))).build();
+                : Value.newBuilder()
+                        .setStructValue(mapOf(nested(documents - 1)))
+                        .build();
     }
 
     /** Each document adds three messages: a struct, its map's entry and a value. */
@@ -209,7 +211,8 @@ final class ProtobufGuideTest {
         Codec<Value> codec = ProtobufCodec.of(Value.parser());
 
         assertThat(codec.validate(nested(33).toByteArray())).isEqualTo(nested(33));
-        assertThatIllegalArgumentException().isThrownBy(() -> codec.validate(nested(34).toByteArray()));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> codec.validate(nested(34).toByteArray()));
         assertThat(codec.decode(nested(50).toByteArray())).isEqualTo(nested(50));
     }
 

@@ -247,7 +247,8 @@ final class ExactValuesTest {
 
         assertThat(results.decode(stored).documents().get(0)).isEmpty();
         assertThat(Call.ofCommand(7).run(() -> results.decode(stored))).isEqualTo(results.decode(stored));
-        assertThat(Call.ofCommand(6).run(() -> results.decode(stored).documents().get(0)))
+        assertThat(Call.ofCommand(6)
+                        .run(() -> results.decode(stored).documents().get(0)))
                 .isPresent();
     }
 

@@ -93,6 +93,7 @@ class TableModuleTest {
         ChildProcess.Result result =
                 Launcher.java(path, "--module=shop/shop.Shop").run(folder);
 
-        assertThat(result.both()).contains("module io.balsa.raft restored Order[id=7]", "reset it: commands change its field lastId.");
+        assertThat(result.both())
+                .contains("module io.balsa.raft restored Order[id=7]", "reset it: commands change its field lastId.");
     }
 }

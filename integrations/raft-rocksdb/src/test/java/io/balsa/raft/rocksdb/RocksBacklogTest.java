@@ -72,7 +72,8 @@ final class RocksBacklogTest {
         try (LocalNetwork network = new LocalNetwork(1);
                 RaftNode node = start(database("first"), network)) {
             CompletableFuture.allOf(IntStream.range(0, COMMANDS)
-                            .mapToObj(i -> node.propose(ByteBuffer.allocate(4).putInt(i).array())
+                            .mapToObj(i -> node.propose(
+                                            ByteBuffer.allocate(4).putInt(i).array())
                                     .handle((applied, failure) -> true))
                             .toArray(CompletableFuture[]::new))
                     .join();
@@ -83,10 +84,12 @@ final class RocksBacklogTest {
         try (LocalNetwork network = new LocalNetwork(1);
                 RaftNode node = start(replayed, network)) {
             AtomicInteger rows = new AtomicInteger();
-            node.read(ReadPolicy.LINEARIZABLE, () -> replayed.query(view -> {
-                        view.scan(new byte[0], (key, value) -> rows.incrementAndGet() > 0);
-                        return true;
-                    }))
+            node.read(
+                            ReadPolicy.LINEARIZABLE,
+                            () -> replayed.query(view -> {
+                                view.scan(new byte[0], (key, value) -> rows.incrementAndGet() > 0);
+                                return true;
+                            }))
                     .join();
 
             assertThat(rows).hasValue(COMMANDS / 5 * 4);

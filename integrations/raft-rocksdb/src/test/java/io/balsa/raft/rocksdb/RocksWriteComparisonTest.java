@@ -58,7 +58,8 @@ final class RocksWriteComparisonTest {
 
         long index = cluster.propose(differing.getBytes(UTF_8)).join().index();
 
-        await().until(() -> cluster.nodes().stream().allMatch(node -> node.health().has(RaftHealth.Kind.REPLICAS_DIFFER)));
+        await().until(() ->
+                cluster.nodes().stream().allMatch(node -> node.health().has(RaftHealth.Kind.REPLICAS_DIFFER)));
         assertThat(cluster.nodes()).allSatisfy(node -> {
             assertThat(node.metrics().firstDifferingIndex()).isEqualTo(index);
             assertThat(node.divergences()).isEmpty();

@@ -50,17 +50,21 @@ final class MethodCode {
     private static final int WIDE = 196;
     private static final int MULTIANEWARRAY = 197;
 
-    // One digit for each opcode: its bytes, or 0 if they vary, and the stack slots that it takes and leaves, apart from those that a
+    // One digit for each opcode: its bytes, or 0 if they vary, and the stack slots that it takes and leaves, apart from
+    // those that a
     // descriptor declares. A cast or a duplication takes none, because its operand stays.
-    private static final String LENGTHS = "1111111111111111232332222211111111111111111111111111112222211111111111111111111111111111111111111111"
-            + "1111111111111111111111111111111131111111111111111111133333333333333332001111113333333553231133110433"
-            + "55";
-    private static final String POPS = "0000000000000000000000000000000000000000000000222222221212111112222111122221111343433331200000002424"
-            + "2424242424242424121223232324242401112221112221114224411111122222222000111212100011110100111101110011"
-            + "00";
-    private static final String PUSHES = "0111111112211122111121212111112222111122221111121211110000000000000000000000000000000000011122201212"
-            + "1212121212121212121212121212121202121121221211111111100000000000000010000000000000000001111001000100"
-            + "01";
+    private static final String LENGTHS =
+            "1111111111111111232332222211111111111111111111111111112222211111111111111111111111111111111111111111"
+                    + "1111111111111111111111111111111131111111111111111111133333333333333332001111113333333553231133110433"
+                    + "55";
+    private static final String POPS =
+            "0000000000000000000000000000000000000000000000222222221212111112222111122221111343433331200000002424"
+                    + "2424242424242424121223232324242401112221112221114224411111122222222000111212100011110100111101110011"
+                    + "00";
+    private static final String PUSHES =
+            "0111111112211122111121212111112222111122221111121211110000000000000000000000000000000000011122201212"
+                    + "1212121212121212121212121212121202121121221211111111100000000000000010000000000000000001111001000100"
+                    + "01";
 
     private final ClassCode owner;
     private final Member method;
@@ -155,7 +159,8 @@ final class MethodCode {
             if (isArrayStore(opcode(at))) {
                 return new FieldUse(field, Action.STORE_ELEMENT, "");
             } else if (isCall(opcode(at)) && opcode(at) != INVOKESTATIC) {
-                return new FieldUse(field, Action.READ, owner.member(operand(at)).name());
+                return new FieldUse(
+                        field, Action.READ, owner.member(operand(at)).name());
             }
         }
         return new FieldUse(field, Action.READ, "");

@@ -45,8 +45,9 @@ public final class UnsavedFields {
     private static final List<Class<?>> CONTAINERS = List.of(
             Collection.class, Map.class, BitSet.class, StringBuilder.class, Random.class, SplittableRandom.class);
 
-    private static final Pattern MUTATOR = Pattern.compile("(add|put|remove|retain|replace|compute|merge|clear|set|poll|offer"
-            + "|push|pop|sort|increment|decrement|accumulate|update|getAnd|compareAnd|append|insert|delete|flip|next)([A-Z].*)?");
+    private static final Pattern MUTATOR = Pattern.compile(
+            "(add|put|remove|retain|replace|compute|merge|clear|set|poll|offer"
+                    + "|push|pop|sort|increment|decrement|accumulate|update|getAnd|compareAnd|append|insert|delete|flip|next)([A-Z].*)?");
 
     private static final ClassValue<List<String>> FOUND = new ClassValue<>() {
         @Override
@@ -111,7 +112,8 @@ public final class UnsavedFields {
         }
         for (MethodCode code : methods) {
             if (owners.contains(code.method().owner())) {
-                code.returnedField().ifPresent(field -> getters.put(code.method().signature(), field));
+                code.returnedField()
+                        .ifPresent(field -> getters.put(code.method().signature(), field));
             }
         }
     }
@@ -214,7 +216,9 @@ public final class UnsavedFields {
     }
 
     private Optional<Member> fieldOfGetter(Member called) {
-        return owners.contains(called.owner()) ? Optional.ofNullable(getters.get(called.signature())) : Optional.empty();
+        return owners.contains(called.owner())
+                ? Optional.ofNullable(getters.get(called.signature()))
+                : Optional.empty();
     }
 
     private static boolean has(List<FieldUse> uses, Field field, Predicate<FieldUse> test) {

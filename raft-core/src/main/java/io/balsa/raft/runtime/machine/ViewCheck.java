@@ -116,7 +116,8 @@ public final class ViewCheck {
     }
 
     private static boolean isBehindBoundary() {
-        return STACK.walk(frames -> frames.anyMatch(frame -> frame.getDeclaringClass().equals(Boundary.class)));
+        return STACK.walk(
+                frames -> frames.anyMatch(frame -> frame.getDeclaringClass().equals(Boundary.class)));
     }
 
     private static List<Class<?>> callsOnStack(String method, String descriptor) {

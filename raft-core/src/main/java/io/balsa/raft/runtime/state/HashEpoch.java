@@ -38,7 +38,8 @@ public record HashEpoch(
 
     /** The epoch that the entry at {@code index} starts. The seals that show a recorded difference are kept. */
     public HashEpoch restartedAt(long index, int version) {
-        return new HashEpoch(version, index, difference.isPresent() ? sealIndex : index - 1, difference, writeDifference);
+        return new HashEpoch(
+                version, index, difference.isPresent() ? sealIndex : index - 1, difference, writeDifference);
     }
 
     public HashEpoch withDifference(Optional<IndexRange> indexes) {

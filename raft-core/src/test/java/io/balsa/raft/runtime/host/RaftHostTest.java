@@ -67,7 +67,8 @@ final class RaftHostTest {
 
         assertThat(hosts.add(2, 5)).isEqualTo(5);
         Hosts.eventually(() -> assertThat(hosts.running.values())
-                .allSatisfy(host -> assertThat(host.group(1).health().toString()).contains("it waits for node 3.")));
+                .allSatisfy(
+                        host -> assertThat(host.group(1).health().toString()).contains("it waits for node 3.")));
         assertThat(hosts.host(1).group(1).status().term()).isZero();
 
         hosts.start(3).create(1, Hosts.THREE).join();

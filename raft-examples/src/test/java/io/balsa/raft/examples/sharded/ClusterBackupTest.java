@@ -230,8 +230,7 @@ class ClusterBackupTest {
         hosts.createRange(0, 1, 1);
         eventually().until(() -> hosts.leader(1).status().appliedIndex() > 0);
 
-        for (String command :
-                List.of("snapshot", "upgrade", "features", "members", "prioritize 1 5")) {
+        for (String command : List.of("snapshot", "upgrade", "features", "members", "prioritize 1 5")) {
             Result printed = run(0, command + hosts.cluster(1));
             assertThat(printed.out()).startsWith("group 0: ");
             assertThat(printed.err()).contains("only group 0");

@@ -208,8 +208,8 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
             running.isWithdrawing = true;
             String header = new Withdrawal(id, items).encode();
             Attempt attempt = new Attempt(Exchange.BATCH, replies -> {}, ending -> running.isWithdrawing = false);
-            var unused =
-                    post(endpoint, emptyBatch, timeoutNanos, headers -> headers.add(Withdrawal.HEADER, header), attempt);
+            var unused = post(
+                    endpoint, emptyBatch, timeoutNanos, headers -> headers.add(Withdrawal.HEADER, header), attempt);
         }
     }
 

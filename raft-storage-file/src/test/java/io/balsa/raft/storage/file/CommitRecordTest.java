@@ -189,7 +189,8 @@ class CommitRecordTest {
                     storage.append(Samples.run(1, 2, "a"));
                     storage.sync();
                 },
-                crashed -> assertThat(openAsItIs(kind, crashed).state.promised()).isIn(LogPosition.ZERO, PROMISED));
+                crashed ->
+                        assertThat(openAsItIs(kind, crashed).state.promised()).isIn(LogPosition.ZERO, PROMISED));
     }
 
     @Test

@@ -216,9 +216,7 @@ final class LivenessPhase {
         long writes = outcomes.servedCommands() + REQUESTS_TO_SERVE;
         long reads = outcomes.of(OutcomeCounts.Kind.READ) + REQUESTS_TO_SERVE;
         boolean served = run.advanceUntil(
-                () -> outcomes.servedCommands() >= writes
-                        && outcomes.of(OutcomeCounts.Kind.READ) >= reads,
-                boundNanos);
+                () -> outcomes.servedCommands() >= writes && outcomes.of(OutcomeCounts.Kind.READ) >= reads, boundNanos);
         require("L2", served, "the core has a leader but serves no requests");
     }
 

@@ -139,7 +139,6 @@ final class MinorityChecks {
         long committed = run.oracle().committed();
         long writes = outcomes.servedCommands();
         return run.advanceUntil(
-                () -> run.oracle().committed() > committed && outcomes.servedCommands() > writes,
-                boundNanos);
+                () -> run.oracle().committed() > committed && outcomes.servedCommands() > writes, boundNanos);
     }
 }

@@ -38,7 +38,8 @@ public record Application<M extends StateMachine>(
 
     /** Returns a copy with this query generator. */
     public Application<M> withQueries(Function<RandomGenerator, Function<M, Object>> queryGenerator) {
-        return new Application<>(machines, commands, Optional.of(queryGenerator), describe, state, upgrade, level, invariants);
+        return new Application<>(
+                machines, commands, Optional.of(queryGenerator), describe, state, upgrade, level, invariants);
     }
 
     /** Returns a copy with this command formatter. */
@@ -48,12 +49,14 @@ public record Application<M extends StateMachine>(
 
     /** Returns a copy that compares states. */
     public Application<M> withState(Function<M, Object> extractor) {
-        return new Application<>(machines, commands, queries, describe, Optional.of(extractor), upgrade, level, invariants);
+        return new Application<>(
+                machines, commands, queries, describe, Optional.of(extractor), upgrade, level, invariants);
     }
 
     /** Returns a copy that is deployed over an old build. */
     public Application<M> withUpgrade(Upgrade deployment) {
-        return new Application<>(machines, commands, queries, describe, state, Optional.of(deployment), level, invariants);
+        return new Application<>(
+                machines, commands, queries, describe, state, Optional.of(deployment), level, invariants);
     }
 
     /** Returns a copy that runs at this application level. */

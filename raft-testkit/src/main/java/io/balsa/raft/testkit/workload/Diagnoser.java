@@ -218,12 +218,14 @@ final class Diagnoser<M extends StateMachine> {
         List<AppliedCommands.Entry> commands = appliedCommands.all().stream()
                 .filter(entry -> entry.run().isPresent())
                 .toList();
-        if (commands.size() >= MIN_FAILED_COMMANDS && commands.stream().allMatch(entry -> entry.reply().isFailedCommand())) {
+        if (commands.size() >= MIN_FAILED_COMMANDS
+                && commands.stream().allMatch(entry -> entry.reply().isFailedCommand())) {
             AppliedCommands.Entry first = commands.get(0);
             throw at(
                     Kind.OPTION,
                     first,
-                    "the state machine failed all " + commands.size() + " commands, so the run has tested next to nothing;"
+                    "the state machine failed all " + commands.size()
+                            + " commands, so the run has tested next to nothing;"
                             + " let .commands(...) draw some that succeed. The first was " + first.describe(application)
                             + ", which " + first.reply());
         }

@@ -180,7 +180,9 @@ public final class SplitMonitor implements Duty, MessageFilter, ProposalFilter {
         if (rival.isEmpty()) {
             return proposals;
         }
-        requests.fail(List.copyOf(proposals), new NotLeaderException(rival.get().problem.sentence()));
+        requests.fail(
+                List.copyOf(proposals),
+                new NotLeaderException(rival.get().problem.sentence()));
         return List.of();
     }
 

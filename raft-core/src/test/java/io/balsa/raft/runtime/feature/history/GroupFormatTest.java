@@ -240,8 +240,8 @@ final class GroupFormatTest {
                 + "0000000000000001000000000000000a" + "0000000000000002000000000000000b"
                 + "00000000000000030000000000000000";
 
-        Bootstrapping.FirstEntry entry =
-                new FirstEntries(Optional.of(state), SELF, voters).naming(Map.of(NodeId.of(2), 11L), Levels.LATEST_LIBRARY);
+        Bootstrapping.FirstEntry entry = new FirstEntries(Optional.of(state), SELF, voters)
+                .naming(Map.of(NodeId.of(2), 11L), Levels.LATEST_LIBRARY);
 
         assertThat(HexFormat.of().formatHex(entry.payload())).isEqualTo(hex);
         assertThat(GroupState.decode(bytes(hex)).initialStores())

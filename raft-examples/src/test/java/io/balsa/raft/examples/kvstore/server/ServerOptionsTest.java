@@ -123,7 +123,9 @@ class ServerOptionsTest {
 
             socket.getOutputStream().write(("GET /kv/a HTTP/1.1\r\nHost: " + host + "\r\n\r\n").getBytes(US_ASCII));
 
-            assertThat(socket.getInputStream().readNBytes(12)).asString(US_ASCII).isEqualTo("HTTP/1.1 " + status);
+            assertThat(socket.getInputStream().readNBytes(12))
+                    .asString(US_ASCII)
+                    .isEqualTo("HTTP/1.1 " + status);
         }
     }
 

@@ -176,8 +176,9 @@ public final class StoreOpening {
 
     /** Recovers the log and snapshots. If they are corrupt and the settings allow it, removes the corrupt data. */
     private Examined examine(IdentityFile identity, HardStateFile hardState, CommitFile commits) throws IOException {
-        LogPosition committed =
-                commits.get(CommitFile.ONLY_GROUP, identity.identity().storeId()).committed();
+        LogPosition committed = commits.get(
+                        CommitFile.ONLY_GROUP, identity.identity().storeId())
+                .committed();
         List<String> files = disk.list();
         LogRecovery recovery = new LogRecovery(disk, identity.identity(), hardState.logSynced());
         SnapshotRecovery snapshots = findSnapshots(identity.identity(), files, request.resumeIndex());

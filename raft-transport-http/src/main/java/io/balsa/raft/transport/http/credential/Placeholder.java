@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 public final class Placeholder {
 
     /** A random token may hold any of these characters, so only the whole credential counts, with or without quotes. */
-    private static final Pattern VARIABLE = Pattern.compile(
-            "[\"'`]?(\\$\\{.+}|\\$\\(.+\\)|\\{\\{.+}}|\\$[A-Z_][A-Z0-9_]*|%[A-Z_][A-Z0-9_]*%)[\"'`]?");
+    private static final Pattern VARIABLE =
+            Pattern.compile("[\"'`]?(\\$\\{.+}|\\$\\(.+\\)|\\{\\{.+}}|\\$[A-Z_][A-Z0-9_]*|%[A-Z_][A-Z0-9_]*%)[\"'`]?");
 
     private Placeholder() {}
 

@@ -21,7 +21,8 @@ public record ConnectionCheck(Optional<TlsLayer> tls, boolean plainAllowed) {
                     ? tls.get().clientRefusalReason(secured.getSSLSession(), sender.cluster(), sender.node())
                     : Optional.of("the client connected without TLS");
         }
-        // A web page can point its own DNS name at this port. Host does not tell it from a peer behind a proxy (ADR 243).
+        // A web page can point its own DNS name at this port. Host does not tell it from a peer behind a proxy (ADR
+        // 243).
         if (exchange.getRequestHeaders().containsKey("Origin")) {
             return Optional.of("the request has an Origin header, so it comes from a web page and not from a node");
         }

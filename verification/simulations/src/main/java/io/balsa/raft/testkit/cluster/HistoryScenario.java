@@ -59,7 +59,9 @@ final class HistoryScenario {
         cluster.expectOtherHistories();
         List<ScriptedRun.Store> foreign = draws.nextBoolean()
                 ? List.of(cluster.newStore(3, List.of(3)))
-                : Stream.of(3, 2, 1).map(id -> cluster.newStore(id, List.of(1, 2, 3))).toList();
+                : Stream.of(3, 2, 1)
+                        .map(id -> cluster.newStore(id, List.of(1, 2, 3)))
+                        .toList();
         foreign.forEach(store -> cluster.start(store, SupportedLevels.DEFAULT));
         cluster.write(
                 "foreign", foreign.stream().mapToInt(ScriptedRun.Store::id).toArray());

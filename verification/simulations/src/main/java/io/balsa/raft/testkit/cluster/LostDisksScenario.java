@@ -150,7 +150,8 @@ final class LostDisksScenario {
         cluster.start(cluster.newStore(3, ALL), SupportedLevels.DEFAULT);
         cluster.await(
                 "an election",
-                () -> cluster.all().stream().anyMatch(each -> each.node().status().term() > 0),
+                () -> cluster.all().stream()
+                        .anyMatch(each -> each.node().status().term() > 0),
                 MILLISECOND / 2);
         cluster.advance(draws.logUniform(MILLISECOND / 2, 200 * MILLISECOND));
         cluster.start(cluster.newStore(1 + draws.nextInt(3), ALL), SupportedLevels.DEFAULT);

@@ -36,8 +36,10 @@ class SpecificationTest {
         CONFIRMATION_FOR_A_LOST_STORE_COUNTS("seats", "IF store = node[i].store", "IF TRUE"),
         WIPED_FIRST_SERVER_LEADS_ALONE("growth", "THEN voter = Self(i)", "THEN CountsAs(Self(i), voter)"),
         PARTIAL_COPY_OVERWRITES_SURVIVOR("upgraded", "THEN voter = Self(i)", "THEN CountsAs(Self(i), voter)"),
-        FIRST_ELECTION_BY_MAJORITY("bootstrap", 
-                "m.voters \\subseteq Electors(i) /\\ m.voters \\cap node[i].elders = {}", "IsElected(i, m)"),
+        FIRST_ELECTION_BY_MAJORITY(
+                "bootstrap",
+                "m.voters \\subseteq Electors(i) /\\ m.voters \\cap node[i].elders = {}",
+                "IsElected(i, m)"),
         WIPED_FIRST_LEADER_WINS_AGAIN("bootstrap", "m.voters \\cap node[i].elders = {}", "TRUE"),
         INITIAL_STORES_IGNORED("bootstrap", "IsElected(i, Membership(node[i]))", "IsElected(i, Initial)"),
         SURVIVOR_FOLLOWS_ANOTHER_HISTORY("majority", "~KnowsHistory(n)", "TRUE"),
