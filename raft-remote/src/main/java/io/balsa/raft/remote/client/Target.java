@@ -37,13 +37,14 @@ final class Target {
     private final ClientSettings settings;
     private final List<Link> hosts =
             new ArrayList<>(1); // the endpoints whose latest reply shows that they have the group
-    private int turn;
+    private Link lastTried; // by the rotation, which a redirect does not set back
     private int meanAnswerBytes;
     private boolean isWaiting;
     private long waitingSinceNanos;
 
     Target(Link link, ClientSettings settings) {
         this.link = link;
+        lastTried = link;
         this.settings = settings;
         commandWaitNanos = settings.attemptNanos();
     }
@@ -57,7 +58,8 @@ final class Target {
 
     /** The endpoint to try after the current one. */
     Link next(Directory directory) {
-        return directory.alternativeTo(link, ++turn);
+        lastTried = directory.alternativeTo(link, lastTried);
+        return lastTried;
     }
 
     void onHostedBy(Link endpoint, Directory directory) {

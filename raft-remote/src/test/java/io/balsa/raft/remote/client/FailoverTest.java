@@ -80,12 +80,12 @@ class FailoverTest {
 
     @Test
     void aRejectedRequestDoesNotReturnToADeadEndpoint() {
-        ScriptedEndpoints endpoints = new ScriptedEndpoints(SILENT, PROMPT, LACKS_GROUP);
+        ScriptedEndpoints endpoints = new ScriptedEndpoints(SILENT, LACKS_GROUP, PROMPT);
 
         var read = endpoints.client(30_000).send(READ, Completion.ON_EXECUTOR);
         endpoints.finish(read);
 
-        assertThat(endpoints.receivers).containsExactly(0, 2, 1);
+        assertThat(endpoints.receivers).containsExactly(0, 1, 2);
     }
 
     @Test
