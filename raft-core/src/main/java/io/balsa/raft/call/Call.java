@@ -52,8 +52,6 @@ public final class Call {
     /** Stands for a level that the call does not have. */
     public static final int NO_LEVEL = 0;
 
-    private static final Consumer<String> UNOBSERVED = loss -> {};
-
     /** The call of a thread that has entered none. */
     public static final Call NONE = of(Kind.OTHER, ValueFormat.STABLE.withLevel(NO_LEVEL), NO_LEVEL);
 
@@ -111,7 +109,7 @@ public final class Call {
     /** A call on a state that has this format, and the format's library level. */
     public static Call of(Kind kind, ValueFormat format, int applicationLevel) {
         int entryLevel = kind.followsEntryRules() ? format.libraryLevel() : NO_LEVEL;
-        return new Call(kind, entryLevel, format, applicationLevel, false, 0, null, UNOBSERVED, Cancellation.NEVER);
+        return new Call(kind, entryLevel, format, applicationLevel, false, 0, null, loss -> {}, Cancellation.NEVER);
     }
 
     /** A command at this library level, with the level's default format and no application level. */

@@ -94,6 +94,7 @@ class TablesTest {
     }
 
     @Test
+    @SuppressWarnings("UnnecessaryMethodReference") // the wrapper hides the tables
     void aDifferentRowThatIsOverwrittenIsFound() {
         AtomicLong instances = new AtomicLong();
         Supplier<StateMachine> wrappers = () -> {

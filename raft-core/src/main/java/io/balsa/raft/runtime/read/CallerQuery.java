@@ -6,6 +6,10 @@ import java.util.function.BooleanSupplier;
 @FunctionalInterface
 public interface CallerQuery<T> {
 
-    /** @param isAbandoned whether the result will be discarded, so that the query may stop */
+    /**
+     * Computes the read's result.
+     *
+     * @param isAbandoned whether the result will be discarded, so that the query may stop
+     */
     T run(long readIndex, BooleanSupplier isAbandoned);
 }
