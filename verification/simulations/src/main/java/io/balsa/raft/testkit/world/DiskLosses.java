@@ -14,6 +14,9 @@ import java.util.stream.IntStream;
  * The faults of the lost-disks scenarios of hosts and of self-managed nodes. All servers but one lose their disks again and
  * again, also while one of them copies the log, and the survivor is often down. No second history may start (H3). The oracle checks that no
  * leader lacks a committed entry, and that the survivor keeps its log.
+ *
+ * <p>An oracle cannot follow a second history, which the victims could start if they are all the initial voters. With the automatic bootstrap,
+ * the faults therefore always leave one victim that knows of the first history.
  */
 public final class DiskLosses {
 
@@ -95,11 +98,11 @@ public final class DiskLosses {
         watchUntil(() -> false, 3 * SECOND, 50 * MILLISECOND);
     }
 
-    /** Starts all servers. Returns whether each victim now knows of the history, so that the next round has something to lose. */
+    /** Starts all servers. Returns whether each victim now knows of the history, so that another disk may be lost. */
     private boolean startAll() {
         servers.start(survivor);
         victims.forEach(servers::start);
-        return watchUntil(() -> victims.stream().allMatch(this::knowsHistory), 10 * SECOND, 50 * MILLISECOND);
+        return watchUntil(() -> victims.stream().allMatch(this::mustRefuseBootstrap), 10 * SECOND, 50 * MILLISECOND);
     }
 
     /** Wipes a server and lets it copy a prefix. Then the survivor stops, and the other servers are wiped or stopped. */
@@ -116,18 +119,19 @@ public final class DiskLosses {
         long whole = lastIndex(survivor);
         wipe(copier);
         int prefix = draws.nextInt(5);
-        watchUntil(() -> lastIndex(copier) >= prefix, 3 * SECOND, MILLISECOND);
+        watchUntil(() -> mustRefuseBootstrap(copier) && lastIndex(copier) >= prefix, 3 * SECOND, MILLISECOND);
         if (draws.chance(0.8)) {
             servers.crash(survivor);
         }
         others.forEach(servers::crash);
+        boolean isInformed = mustRefuseBootstrap(copier);
         watchUntil(() -> false, 300 * MILLISECOND, 50 * MILLISECOND);
         long copied = lastIndex(copier);
         if (draws.nextBoolean()) {
             servers.crash(copier);
             servers.start(copier);
         }
-        if (draws.chance(0.8)) {
+        if (isInformed && draws.chance(0.8)) {
             others.forEach(this::wipe);
             if (copied < whole) {
                 servers.onMajorityWiped(/* duringCopy= */ copied > 0);
@@ -145,7 +149,7 @@ public final class DiskLosses {
         return servers.node(id).map(node -> node.status().lastIndex()).orElse(0L);
     }
 
-    private boolean knowsHistory(int id) {
+    private boolean mustRefuseBootstrap(int id) {
         return origin == Origin.EXPLICIT
                 || lastIndex(id) > 0
                 || (servers.node(id).isPresent() && servers.informedStores().hasHeard(servers.nodeId(id)));
