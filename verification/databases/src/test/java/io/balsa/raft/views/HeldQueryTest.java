@@ -58,12 +58,17 @@ class HeldQueryTest {
         return node;
     }
 
-    /** Node 3 starts last, so it does not lead. */
+    /** Returns node 3, which does not lead. */
     private RaftNode startFollower(Store store) {
         start(store, 1, 3, new Register());
         start(store, 2, 3, new Register());
-        nodes.leader();
         RaftNode follower = start(store, 3, 3, register);
+        await().pollDelay(Duration.ZERO).ignoreExceptions().until(() -> {
+            if (nodes.leader().equals(follower)) {
+                follower.transferLeadership(1).join();
+            }
+            return !nodes.leader().equals(follower);
+        });
         write(1, nodes.all());
         return follower;
     }
