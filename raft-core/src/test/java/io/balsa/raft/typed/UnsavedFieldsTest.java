@@ -27,6 +27,7 @@ import java.util.function.LongBinaryOperator;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import java.util.HashSet;
 import org.junit.jupiter.api.Test;
 
 final class UnsavedFieldsTest {
@@ -60,7 +61,7 @@ final class UnsavedFieldsTest {
     }
 
     private static String changed(String field) {
-        return "commands change its field " + field;
+        return "its field " + field + " changes";
     }
 
     private static long apply(Plain machine, long command) {
@@ -115,6 +116,65 @@ final class UnsavedFieldsTest {
         }
 
         assertRefused(Alarm::new, changed("hasRung"));
+    }
+
+    @Test
+    void aContainerFromAFactoryIsRefused() {
+        class Seen extends Orders {
+            private final Set<Long> byReference = ConcurrentHashMap.newKeySet();
+            private final Set<Long> byArgument = Collections.synchronizedSet(new HashSet<>());
+
+            @Override
+            protected Long execute(Long order) {
+                Stream.of(order).forEach(byReference::add);
+                return Collections.addAll(byArgument, order) ? 1L : 0L;
+            }
+        }
+
+        assertRefused(
+                Seen::new,
+                "its field byReference holds a mutable container",
+                "its field byArgument holds a mutable container");
+    }
+
+    @Test
+    void aContainerThatARestoreOnlyReadsIsRefused() {
+        class Seen extends Orders {
+            private final Set<Long> seen = new HashSet<>();
+
+            @Override
+            protected Long execute(Long order) {
+                return seen.add(order) ? 1L : 0L;
+            }
+
+            @Override
+            public void restore(InputStream in) throws IOException {
+                super.restore(in);
+                assertThat(seen.size()).isZero();
+            }
+        }
+
+        assertRefused(Seen::new, changed("seen"));
+    }
+
+    @Test
+    void aCounterInALambdaOfAQueryIsAccepted() {
+        class Counting extends Orders {
+            private final AtomicLong rowsRead = new AtomicLong();
+
+            @Override
+            protected Long execute(Long order) {
+                return order;
+            }
+
+            @Override
+            protected Long read(Long query) {
+                rows.forEach(row -> rowsRead.incrementAndGet());
+                return rowsRead.get();
+            }
+        }
+
+        assertThat(apply(new Counting(), 3)).isEqualTo(3);
     }
 
     private interface Step {

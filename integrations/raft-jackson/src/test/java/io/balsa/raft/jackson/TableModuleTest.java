@@ -94,6 +94,6 @@ class TableModuleTest {
                 Launcher.java(path, "--module=shop/shop.Shop").run(folder);
 
         assertThat(result.both())
-                .contains("module io.balsa.raft restored Order[id=7]", "reset it: commands change its field lastId.");
+                .contains("module io.balsa.raft restored Order[id=7]", "reset it: its field lastId changes.");
     }
 }

@@ -125,6 +125,6 @@ class RocksServiceTest {
         };
 
         assertThatThrownBy(() -> numbering.stateMachine(directory))
-                .hasMessageContaining("commands change its field lastId. Keep the value in the database");
+                .hasMessageContaining("its field lastId changes. Keep the value in the database");
     }
 }

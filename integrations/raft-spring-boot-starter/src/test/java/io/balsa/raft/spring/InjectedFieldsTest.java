@@ -81,6 +81,6 @@ class InjectedFieldsTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .hasMessageContaining("reset it: commands change its field lastId."));
+                        .hasMessageContaining("reset it: its field lastId changes."));
     }
 }

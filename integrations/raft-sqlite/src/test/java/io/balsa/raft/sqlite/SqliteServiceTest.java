@@ -137,6 +137,6 @@ class SqliteServiceTest {
         };
 
         assertThatThrownBy(() -> numbering.stateMachine(directory.resolve("ids.db")))
-                .hasMessageContaining("commands change its field lastId. Keep the value in the database");
+                .hasMessageContaining("its field lastId changes. Keep the value in the database");
     }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** Finds what one method calls and what it does to instance fields, in the instructions of chapter 6 of the JVM specification. */
 final class MethodCode {
@@ -25,6 +26,10 @@ final class MethodCode {
 
     private static final int BRIDGE = 0x40;
     private static final int SYNTHETIC = 0x1000;
+
+    /** A constructor, or one of the JDK's and Kotlin's factories of mutable collections. */
+    private static final Pattern CREATION = Pattern.compile(
+            "<init>|noneOf|(new|synchronized|checked|mutable|hash|linked)\\w*(List|Set|Map|Collection|Queue)\\w*|arrayListOf");
 
     private static final int GETTER_BYTES = 5;
 
@@ -144,7 +149,7 @@ final class MethodCode {
                 || opcode == ANEWARRAY
                 || opcode == MULTIANEWARRAY
                 || isArrayStore(opcode)
-                || (isCall(opcode) && owner.member(operand(at)).name().equals("<init>"));
+                || (isCall(opcode) && CREATION.matcher(owner.member(operand(at)).name()).matches());
     }
 
     /** Follows one path from a read of the field to the instruction that takes the value from the stack. */

@@ -133,14 +133,14 @@ public final class UnsavedFields {
         List<String> found = new ArrayList<>();
         for (Field field : fields) {
             boolean isContainer = isContainer(field.descriptor());
-            if (has(ofRestore, field, use -> isContainer || isAssignment(use))) {
+            if (has(ofRestore, field, use -> isAssignment(use) || (isContainer && mayFill(use)))) {
                 continue;
             }
             boolean isInjected = (!field.isFinal() && field.isAnnotated())
                     || has(ofOthers, field, use -> use.action() == Action.ASSIGN);
             boolean isOnlyForOthers = has(ofOthers, field, use -> true) && !has(ofChanges, field, use -> true);
             if (has(ofChanges, field, use -> isAssignment(use) || (isContainer && isMutation(use)))) {
-                found.add("commands change its field " + field.name());
+                found.add("its field " + field.name() + " changes");
             } else if (isContainer
                     && !isInjected
                     && !isOnlyForOthers
@@ -165,13 +165,14 @@ public final class UnsavedFields {
                 .filter(method -> owners.contains(method.owner()) && name.test(method.name()));
     }
 
-    /** A command may also call any function or inner object that the class has made, such as a handler from its constructor. */
+    /** A command may also call any function or inner object that the class has made outside a query, such as a handler from its constructor. */
     private Stream<Member> startsOfChanges() {
         List<Member> starts = new ArrayList<>(named(CHANGES::contains).toList());
+        Set<MethodCode> ofQueries = reachedFrom(named("read"::equals)).collect(Collectors.toSet());
         for (MethodCode code : methods) {
             String owner = code.method().owner();
             boolean isInner = !owners.contains(owner) && owners.stream().anyMatch(own -> owner.startsWith(own + "$"));
-            if (isInner || owners.contains(owner)) {
+            if ((isInner || owners.contains(owner)) && !ofQueries.contains(code)) {
                 starts.addAll(code.functions());
                 if (!code.isConstructor() && (code.isGenerated() || (isInner && isUnnamed(owner)))) {
                     starts.add(code.method());
@@ -227,6 +228,11 @@ public final class UnsavedFields {
 
     private static boolean isAssignment(FieldUse use) {
         return use.action() == Action.ASSIGN || use.action() == Action.ASSIGN_NEW;
+    }
+
+    /** Code that passes a container on may have it filled. */
+    private static boolean mayFill(FieldUse use) {
+        return isMutation(use) || use.called().isEmpty();
     }
 
     private static boolean isMutation(FieldUse use) {
