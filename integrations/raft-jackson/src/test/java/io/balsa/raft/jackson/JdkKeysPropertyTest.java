@@ -1,5 +1,7 @@
 package io.balsa.raft.jackson;
 
+import java.nio.charset.StandardCharsets;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.balsa.raft.call.ValueFormat.STABLE;
 import static io.balsa.raft.jackson.Scopes.OUTSIDE;
 import static io.balsa.raft.jackson.Scopes.within;
@@ -219,5 +221,17 @@ final class JdkKeysPropertyTest {
                 return TypeFactory.createDefaultInstance().constructMapType(Map.class, type, type);
             }
         };
+    }
+
+    private record Greetings(Map<Locale, String> byLocale) {}
+
+    @Test
+    void aCommandWithAScriptInAKeyIsRefusedButStillReplays() {
+        Codec<Greetings> commands = JacksonCodec.protocol(Greetings.class, Long.class, Long.class, Long.class)
+                .commands();
+        byte[] json = "{\"byLocale\":{\"en_US_#Latn\":\"hello\"}}".getBytes(StandardCharsets.UTF_8);
+
+        assertThatThrownBy(() -> commands.validate(json)).hasMessageContaining("a locale with a script");
+        assertThat(commands.decode(json).byLocale()).hasSize(1);
     }
 }
