@@ -1,12 +1,11 @@
 package io.balsa.raft.jackson;
 
-import java.nio.charset.StandardCharsets;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.balsa.raft.call.ValueFormat.STABLE;
 import static io.balsa.raft.jackson.Scopes.OUTSIDE;
 import static io.balsa.raft.jackson.Scopes.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.jackson.UserTypes.Name;
@@ -15,6 +14,7 @@ import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;

@@ -149,7 +149,8 @@ final class MethodCode {
                 || opcode == ANEWARRAY
                 || opcode == MULTIANEWARRAY
                 || isArrayStore(opcode)
-                || (isCall(opcode) && CREATION.matcher(owner.member(operand(at)).name()).matches());
+                || (isCall(opcode)
+                        && CREATION.matcher(owner.member(operand(at)).name()).matches());
     }
 
     /** Follows one path from a read of the field to the instruction that takes the value from the stack. */

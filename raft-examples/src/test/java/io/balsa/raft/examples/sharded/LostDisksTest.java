@@ -83,8 +83,10 @@ class LostDisksTest {
         cluster.withEmptyStore(1, () -> {
             cluster.wipe(2, 3);
             List.of(1, 2, 3).forEach(id -> cluster.host(id).create(0, members).join());
-            await().atMost(cluster.patience).until(() -> Stream.of(2, 3)
-                    .allMatch(id -> cluster.host(id).group(0).historyId().isPresent()));
+            await().atMost(cluster.patience)
+                    .until(() -> Stream.of(2, 3)
+                            .allMatch(
+                                    id -> cluster.host(id).group(0).historyId().isPresent()));
         });
 
         cluster.eventually(23, "doctor", "group 0 exists twice");
