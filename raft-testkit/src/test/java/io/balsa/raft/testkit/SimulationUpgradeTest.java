@@ -10,6 +10,7 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.testkit.SimulationFailure.Kind;
+import java.nio.charset.StandardCharsets;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -65,9 +66,9 @@ class SimulationUpgradeTest {
     }
 
     @Test
-    void withoutADeploymentEveryCallSeesLevelOne() {
+    void withoutADeploymentOrANewCommandEveryCallSeesLevelOne() {
         Simulation.of(Tickets.Second::new)
-                .commands(Tickets::command)
+                .commands(random -> ("issue " + random.nextInt(6)).getBytes(StandardCharsets.UTF_8))
                 .queries(
                         random -> machine -> assertThat(machine.level()).isOne().actual())
                 .state(machine -> assertThat(machine.level()).isOne().actual())

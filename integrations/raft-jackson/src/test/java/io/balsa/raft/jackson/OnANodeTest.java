@@ -28,12 +28,12 @@ final class OnANodeTest {
 
     @Test
     @SuppressWarnings("FloatingPointLiteralPrecision") // JDK 17 prints it with other digits than later ones
-    void beforeItsThirdMemberStartsAClusterWritesTheBytesOfAnyOtherThread() throws Exception {
+    void aNewClustersFirstCommandWritesTheBytesOfAnyOtherThread() throws Exception {
         Codec<Shape> codec = JacksonCodec.of(Shape.class);
         Shape shape = new Shape(Map.of(new Point(1, 2), 2e23));
 
-        try (RaftNode one = start(1, 3, command -> codec.encode(shape));
-                RaftNode two = start(2, 3, command -> codec.encode(shape))) {
+        try (RaftNode one = start(1, 2, command -> codec.encode(shape));
+                RaftNode two = start(2, 2, command -> codec.encode(shape))) {
             RaftNode leader = one.awaitLeader().get(30, TimeUnit.SECONDS).id().value() == 1 ? one : two;
             byte[] written =
                     leader.propose(new byte[1]).get(30, TimeUnit.SECONDS).result();

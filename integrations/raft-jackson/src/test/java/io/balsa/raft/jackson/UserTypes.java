@@ -26,6 +26,8 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Currency;
+import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -140,6 +142,7 @@ final class UserTypes {
 
     private final Random random;
     private final Random order;
+    private boolean keepsOrder;
     private final Map<Class<?>, Supplier<?>> leaves = new LinkedHashMap<>();
 
     /** Equal seeds give equal values. The second seed only chooses the iteration order of their sets and maps. */
@@ -235,6 +238,11 @@ final class UserTypes {
         if (arguments.length == 2) {
             Map<Object, Object> entries = new LinkedHashMap<>();
             elements.forEach(key -> entries.put(key, next(arguments[1], depth)));
+            if (keepsOrder && arguments[0] == Colour.class) {
+                Map<Colour, Object> byColour = new EnumMap<>(Colour.class);
+                entries.forEach((key, value) -> byColour.put((Colour) key, value));
+                return byColour;
+            }
             return raw == SortedMap.class ? new TreeMap<>(entries) : shuffled(entries);
         }
         if (raw == Optional.class) {
@@ -243,7 +251,19 @@ final class UserTypes {
         if (raw == SortedSet.class) {
             return new TreeSet<>(elements);
         }
-        return raw == Set.class ? new LinkedHashSet<>(shuffled(elements)) : elements;
+        return raw == Set.class ? setOf(shuffled(elements)) : elements;
+    }
+
+    private Set<Object> setOf(List<Object> elements) {
+        Set<Object> set = keepsOrder ? new HashSet<>(1 << order.nextInt(8)) : new LinkedHashSet<>();
+        set.addAll(elements);
+        return set;
+    }
+
+    /** Makes hash sets of any capacity, and enum maps. Linked ones would lose their order, so only a command may encode them. */
+    UserTypes withoutLostOrder() {
+        keepsOrder = true;
+        return this;
     }
 
     private Object document(int depth) {

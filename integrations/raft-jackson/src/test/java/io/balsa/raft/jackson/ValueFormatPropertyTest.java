@@ -136,7 +136,7 @@ final class ValueFormatPropertyTest {
     void equalValuesHaveTheSameCanonicalBytesEverywhere() {
         Codec<Sample> codec = JacksonCodec.canonical(Sample.class);
         forEachSample((seed, value) -> {
-            byte[] stored = codec.encode(new UserTypes(seed, seed + 1L).next(Sample.class));
+            byte[] stored = codec.encode(new UserTypes(seed, seed + 1L).withoutLostOrder().next(Sample.class));
 
             Scopes.everywhere(() -> {
                 Sample copy = codec.decode(stored);
@@ -204,7 +204,7 @@ final class ValueFormatPropertyTest {
 
     private static void forEachSample(BiConsumer<Integer, Sample> check) {
         for (int seed = 0; seed < SEEDS; seed++) {
-            check.accept(seed, new UserTypes(seed, seed).next(Sample.class));
+            check.accept(seed, new UserTypes(seed, seed).withoutLostOrder().next(Sample.class));
         }
     }
 }

@@ -29,7 +29,7 @@ final class StockServer {
         }
         try (RaftNode node = builder.build()) {
             node.start();
-            System.out.println("Server " + id + " started. Waiting for a majority to elect a leader.");
+            System.out.println("Server " + id + " started. Waiting for the others to elect a leader.");
             node.awaitLeader().join();
             try (RaftEndpoint endpoint =
                     RaftEndpoint.builder(node).listen("127.0.0.1:0").start()) {
