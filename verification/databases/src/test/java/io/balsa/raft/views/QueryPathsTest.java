@@ -113,7 +113,7 @@ class QueryPathsTest {
 
     @Test
     void ofAHostStartNoThreadPerGroup() {
-        int poolThreads = 4 * SharedThreads.QUERIES_PER_REPLICA;
+        int poolThreads = 5 * (SharedThreads.QUERIES_PER_REPLICA - 1);
         int groups = 8 * poolThreads;
         RaftHost host = startHost(Store.TABLES);
         int before = Threads.named("balsa").size();
