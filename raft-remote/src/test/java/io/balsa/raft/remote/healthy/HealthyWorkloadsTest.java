@@ -51,7 +51,7 @@ class HealthyWorkloadsTest {
     void unevenCommitsWithACostlierLeaderPassUnderOneTiming() {
         assertThat(new HealthyRun(Workload.of(920000868), /* timing= */ 1).run(RULES))
                 .isEmpty();
-        assertThat(new HealthyRun(Workload.of(920000944), /* timing= */ 9).run(RULES))
+        assertThat(new HealthyRun(Workload.of(920000944), /* timing= */ 10).run(RULES))
                 .isEmpty();
     }
 

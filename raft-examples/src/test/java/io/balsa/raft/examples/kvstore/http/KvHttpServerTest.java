@@ -55,10 +55,10 @@ class KvHttpServerTest extends FakeServerFixture {
     void servesDespiteSlowClients() throws IOException {
         List<Socket> slow = new ArrayList<>();
         for (int i = 0; i < 150; i++) {
-            slow.add(connect("PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\nx"));
+            slow.add(connect("PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000\r\n\r\nx"));
         }
 
-        try (Socket other = connect("GET /stats HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")) {
+        try (Socket other = connect("GET /stats HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")) {
             other.setSoTimeout((int) PATIENCE.toMillis());
             String answer = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
@@ -75,7 +75,7 @@ class KvHttpServerTest extends FakeServerFixture {
         server.close();
         server = KvHttpServer.bind(Endpoint.parse("127.0.0.1:0"), new ClientSecurity(), PATIENCE, 1000);
         serveOn(server);
-        try (Socket first = connect("PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 999\r\n\r\nx")) {
+        try (Socket first = connect("PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 999\r\n\r\nx")) {
             await().atMost(PATIENCE).until(() -> put("yy").startsWith("HTTP/1.1 503"));
             assertThat(put("z")).startsWith("HTTP/1.1 200");
             assertThat(first.isConnected()).isTrue();
@@ -133,7 +133,7 @@ class KvHttpServerTest extends FakeServerFixture {
     }
 
     private String put(String value) throws IOException {
-        try (Socket socket = connect("PUT /kv/b HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: "
+        try (Socket socket = connect("PUT /kv/b HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: "
                 + value.length() + "\r\n\r\n" + value)) {
             socket.setSoTimeout((int) PATIENCE.toMillis());
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -147,7 +147,7 @@ class KvHttpServerTest extends FakeServerFixture {
         long before = openFiles();
 
         for (int i = 0; i < 100; i++) {
-            connect("PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nx")
+            connect("PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n\r\nx")
                     .close();
             connect("PUT /kv/a HTTP/1.1\r\nHost").close();
         }

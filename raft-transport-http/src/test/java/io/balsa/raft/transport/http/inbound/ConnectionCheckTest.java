@@ -50,7 +50,7 @@ class ConnectionCheckTest {
 
         @Override
         public Headers getRequestHeaders() {
-            throw unused();
+            return new Headers();
         }
 
         @Override
