@@ -19,9 +19,6 @@ import tools.jackson.databind.KeyDeserializer;
  */
 final class JdkKeys extends KeyDeserializer {
 
-    /** The attribute of a reader that validates a proposed command. */
-    static final Object VALIDATING = new Object();
-
     private static final Pattern UNSIGNED_LONG_YEAR = Pattern.compile("\\d{5,}-\\d\\d");
 
     private final Class<?> type;
@@ -43,10 +40,6 @@ final class JdkKeys extends KeyDeserializer {
     @Override
     public Object deserializeKey(String key, DeserializationContext context) {
         if (context.getAttribute(OriginalKeys.class) == null) {
-            if (type == Locale.class && key.contains("_#") && context.getAttribute(VALIDATING) != null) {
-                // The command would hold another locale than the row in which it stores this key.
-                throw context.weirdKeyException(type, key, "a locale with a script or an extension cannot be a key");
-            }
             return standard.deserializeKey(key, context);
         }
         if (type == YearMonth.class) {

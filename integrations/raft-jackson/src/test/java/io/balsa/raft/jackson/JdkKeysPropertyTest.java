@@ -5,7 +5,6 @@ import static io.balsa.raft.jackson.Scopes.OUTSIDE;
 import static io.balsa.raft.jackson.Scopes.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.jackson.UserTypes.Name;
@@ -14,7 +13,6 @@ import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
@@ -221,17 +219,5 @@ final class JdkKeysPropertyTest {
                 return TypeFactory.createDefaultInstance().constructMapType(Map.class, type, type);
             }
         };
-    }
-
-    private record Greetings(Map<Locale, String> byLocale) {}
-
-    @Test
-    void aCommandWithAScriptInAKeyIsRefusedButStillReplays() {
-        Codec<Greetings> commands = JacksonCodec.protocol(Greetings.class, Long.class, Long.class, Long.class)
-                .commands();
-        byte[] json = "{\"byLocale\":{\"en_US_#Latn\":\"hello\"}}".getBytes(StandardCharsets.UTF_8);
-
-        assertThatThrownBy(() -> commands.validate(json)).hasMessageContaining("a locale with a script");
-        assertThat(commands.decode(json).byLocale()).hasSize(1);
     }
 }
