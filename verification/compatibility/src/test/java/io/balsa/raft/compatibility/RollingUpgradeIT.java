@@ -144,7 +144,7 @@ class RollingUpgradeIT {
         for (Program client : cluster.clients()) {
             Path backups = Files.createTempDirectory(directory, "backup");
             String file = backups.resolve("backup").toString();
-            client.run("balsa", "backup", file, "--cluster", endpoint);
+            client.run("balsa", "backup", file, "--group", "0", "--cluster", endpoint);
             // This build restores the backups of both versions.
             String data = backups.resolve("restored").toString();
             String address = cluster.members().get(0).address();
