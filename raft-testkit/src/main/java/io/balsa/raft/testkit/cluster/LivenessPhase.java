@@ -59,7 +59,7 @@ final class LivenessPhase {
         run.coverage().count(Counter.LIVENESS_RUN);
         run.clients().forEach(SimulatedClient::beginLivenessPhase);
         run.restoreSettings();
-        if (!chooseSurvivors()) {
+        if (!chooseSurvivors() && !(replaceCorruptDisksOfNewCluster() && chooseSurvivors())) {
             run.coverage().count(Counter.LIVENESS_INCONCLUSIVE);
             return;
         }
@@ -195,6 +195,19 @@ final class LivenessPhase {
                 || kinds.contains(ActionKind.SEVERAL)
                 || kinds.contains(ActionKind.ILLEGAL);
         return run.plan().config().checkQuorum() && (run.plan().config().preVote() || !prioritiesMayDiffer);
+    }
+
+    /** The first election needs every voter, so an operator replaces a corrupt disk. Returns whether there was one. */
+    private boolean replaceCorruptDisksOfNewCluster() {
+        List<SimulatedServer> corrupt = run.servers().stream()
+                .filter(server -> run.oracle().committed() == 0 && integrity.isCorrupted(server))
+                .toList();
+        for (SimulatedServer server : corrupt) {
+            supervisor.wipe(server, /* joins= */ false);
+            supervisor.restart(server);
+        }
+        survivors.clear();
+        return !corrupt.isEmpty();
     }
 
     private void requireLeader() {

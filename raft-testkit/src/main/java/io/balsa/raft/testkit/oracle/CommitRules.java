@@ -57,7 +57,9 @@ final class CommitRules {
         if (last > committedLog.size()) {
             Electorate committedBy = requireQuorum(view, last, before);
             committedLog.extend(view.log, last, term);
-            fullCheck.onCommitted(committedBy, term);
+            // Until the log has a membership entry, its first entry names the stores.
+            boolean isInitial = view.log.memberships().latest().index() == 0;
+            fullCheck.onCommitted(isInitial ? committedBy.withStores(view.log::storeOf) : committedBy, term);
         } else if (view.ledTerm == term && (ready.term() == term || view.heardLeaderTerm <= term)) {
             // It counted the replicas itself, even if a candidate then deposed it within the same Ready.
             committedLog.onLateCommit(term, last);

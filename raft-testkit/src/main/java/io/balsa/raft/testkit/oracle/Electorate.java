@@ -5,6 +5,7 @@ import io.balsa.raft.cluster.NodeId;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * The voters of a membership, each paired with the store from which its vote counts.
@@ -30,16 +31,27 @@ final class Electorate {
     }
 
     private final Membership membership;
+    private final Function<NodeId, ServerView> servers;
     private final List<MemberStore> voters;
     private final List<MemberStore> outgoing;
     private final List<MemberStore> learners;
 
     Electorate(Membership membership, Function<NodeId, ServerView> servers) {
+        this(membership, servers, membership::storeOf);
+    }
+
+    private Electorate(Membership membership, Function<NodeId, ServerView> servers, ToLongFunction<NodeId> stores) {
         this.membership = membership;
-        Function<NodeId, MemberStore> member = id -> new MemberStore(servers.apply(id), membership.storeOf(id));
+        this.servers = servers;
+        Function<NodeId, MemberStore> member = id -> new MemberStore(servers.apply(id), stores.applyAsLong(id));
         voters = membership.voters().stream().map(member).toList();
         outgoing = membership.outgoingVoters().stream().map(member).toList();
         learners = membership.learners().stream().map(member).toList();
+    }
+
+    /** These members, each with the store that this function gives. */
+    Electorate withStores(ToLongFunction<NodeId> stores) {
+        return new Electorate(membership, servers, stores);
     }
 
     Membership membership() {
