@@ -136,7 +136,8 @@ final class ValueFormatPropertyTest {
     void equalValuesHaveTheSameCanonicalBytesEverywhere() {
         Codec<Sample> codec = JacksonCodec.canonical(Sample.class);
         forEachSample((seed, value) -> {
-            byte[] stored = codec.encode(new UserTypes(seed, seed + 1L).withoutLostOrder().next(Sample.class));
+            byte[] stored = codec.encode(
+                    new UserTypes(seed, seed + 1L).withoutLostOrder().next(Sample.class));
 
             Scopes.everywhere(() -> {
                 Sample copy = codec.decode(stored);
