@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 
 /** Runs this build on copies of an archive, and compares its answers with the release's. */
 final class ArchiveCheck {
@@ -85,7 +86,12 @@ final class ArchiveCheck {
             assertThat(cluster.node(id, group).snapshots().latest().isPresent())
                     .as("the new member of group %d got a snapshot in place of the old entries", group)
                     .isEqualTo(kind.isBackup() || kind == ArchiveKind.WITNESS);
-            cluster.onLeader(group, leader -> leader.transferLeadership(id));
+            try {
+                cluster.onLeader(group, leader -> leader.transferLeadership(id));
+            } catch (CompletionException e) {
+                assertNoDivergence(cluster); // a replay with other results may have quarantined it already
+                throw e;
+            }
         }
     }
 
@@ -93,7 +99,7 @@ final class ArchiveCheck {
         for (int group : kind.groups()) {
             for (ArchiveCluster.Replica replica : cluster.replicas(group)) {
                 assertThat(replica.node().divergences())
-                        .as("divergences in group %d", group)
+                        .as(OTHER_ANSWERS + "that replicas compare in group %d", group)
                         .isEmpty();
             }
         }
