@@ -183,7 +183,7 @@ public enum Counter {
     /** A query ran on a view. */
     QUERIES_ON_VIEWS("views: queries", 100_000),
     /** A query ran on a view again, so the node had discarded an answer. */
-    ANSWERS_DISCARDED("views: answers discarded", 600),
+    ANSWERS_DISCARDED("views: answers discarded", 1_000),
     /** A snapshot was restored while a query ran on a view. */
     RESTORES_DURING_QUERIES("views: restores during a query", 200),
     /** A database was cleared while a query ran on a view. */

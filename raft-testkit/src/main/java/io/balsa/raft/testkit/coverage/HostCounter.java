@@ -80,7 +80,7 @@ public enum HostCounter implements Floor {
     /** A query ran on a view. */
     QUERIES_ON_VIEWS("views: queries", 50_000),
     /** A query ran on a view again, so the node had discarded an answer. */
-    ANSWERS_DISCARDED("views: answers discarded", 2_000),
+    ANSWERS_DISCARDED("views: answers discarded", 4_000),
     /** A snapshot was restored while a query ran on a view. */
     RESTORES_DURING_QUERIES("views: restores during a query", 800),
     /** A database was cleared while a query ran on a view. */
