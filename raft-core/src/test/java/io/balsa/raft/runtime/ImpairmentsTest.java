@@ -144,9 +144,11 @@ class ImpairmentsTest {
         cluster.advance(Duration.ofSeconds(6));
         assertThat(cluster.node(leader).status().isLeader()).isTrue();
         assertThat(cluster.node(leader).health().ready()).isFalse();
+        long term = cluster.node(leader).status().term();
         cluster.advance(Duration.ofSeconds(8));
 
         assertThat(write).isCompletedExceptionally();
+        assertThat(cluster.node(leader).status().term()).isGreaterThan(term);
         cluster.advance(Duration.ofSeconds(40)); // its log is the longest, so it may win again, and step down again
         assertThat(cluster.awaitLeader()).isNotEqualTo(leader);
         assertThat(cluster.propose(cluster.awaitLeader(), "b")).isCompleted();
