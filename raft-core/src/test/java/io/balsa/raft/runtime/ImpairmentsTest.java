@@ -149,7 +149,6 @@ class ImpairmentsTest {
 
         assertThat(write).isCompletedExceptionally();
         assertThat(cluster.node(leader).status().term()).isGreaterThan(term);
-        cluster.advance(Duration.ofSeconds(40)); // its log is the longest, so it may win again, and step down again
         assertThat(cluster.awaitLeader()).isNotEqualTo(leader);
         assertThat(cluster.propose(cluster.awaitLeader(), "b")).isCompleted();
     }
