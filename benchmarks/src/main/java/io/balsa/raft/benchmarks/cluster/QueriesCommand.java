@@ -11,6 +11,7 @@ import io.balsa.raft.benchmarks.service.QueryLoads.Traffic;
 import io.balsa.raft.benchmarks.support.Labels;
 import io.balsa.raft.benchmarks.support.Numbers;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -95,6 +96,9 @@ public final class QueriesCommand implements Callable<Integer> {
     @Mixin
     private ProcessOptions processes = new ProcessOptions();
 
+    @Mixin
+    private BuildOptions builds = new BuildOptions();
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         Map<String, Report> reports = new LinkedHashMap<>();
@@ -102,8 +106,12 @@ public final class QueriesCommand implements Callable<Integer> {
         try {
             for (Store store : stores) {
                 try (Workplace workplace = new Workplace(processes)) {
-                    List<ProcessGroup> groups =
-                            List.of(open(workplace, store, APPLY_THREAD), open(workplace, store, VIEWS));
+                    List<ProcessGroup> groups = new ArrayList<>();
+                    for (String label : List.of(APPLY_THREAD, VIEWS)) {
+                        for (Contender contender : builds.contenders(List.of(Subject.BALSA))) {
+                            groups.add(open(workplace, store, contender, label));
+                        }
+                    }
                     if (facts.isEmpty()) {
                         facts.putAll(processes.state(groups.get(0), times.toString()));
                     }
@@ -116,12 +124,12 @@ public final class QueriesCommand implements Callable<Integer> {
         return 0;
     }
 
-    private ProcessGroup open(Workplace workplace, Store store, String label) throws IOException, InterruptedException {
+    private ProcessGroup open(Workplace workplace, Store store, Contender contender, String label) throws IOException, InterruptedException {
         Set<NodeOption> options = EnumSet.of(NodeOption.SCANS, NodeOption.LEASE_READS, store.orders);
         if (label.equals(VIEWS)) {
             options.add(NodeOption.VIEWS);
         }
-        ProcessGroup group = workplace.open(Contender.of(Subject.BALSA).named(label), options);
+        ProcessGroup group = workplace.open(contender.named(label), options);
         group.awaitLeader().ask("fill-rows " + rows);
         return group;
     }
@@ -142,7 +150,8 @@ public final class QueriesCommand implements Callable<Integer> {
             }
         }
         rounds.repeatDisturbed();
-        return new Report(List.of(APPLY_THREAD, VIEWS), Optional.of(APPLY_THREAD), COMPARED, rounds.measurements());
+        List<String> labels = groups.stream().map(ProcessGroup::label).toList();
+        return new Report(labels, Optional.of(APPLY_THREAD), COMPARED, rounds.measurements());
     }
 
     /** Slow commands are too few to compile anything, so undisturbed writes take their place. */
