@@ -58,7 +58,7 @@ final class WriteSetTest {
         Set<Long> ofBytes = new HashSet<>();
         Set<Long> ofText = new HashSet<>();
         int inputs = 0;
-        for (int length = 0; length < 20; length++) {
+        for (int length = 0; length < 100; length++) {
             for (int changed = -1; changed < length; changed++, inputs++) {
                 byte[] bytes = new byte[length];
                 if (changed >= 0) {
@@ -87,6 +87,18 @@ final class WriteSetTest {
             """)
     void onlyNullMembersOfJsonAreLeftOut(String one, String other, boolean areEqual) {
         assertThat(hashOf(one) == hashOf(other)).isEqualTo(areEqual);
+    }
+
+    @Test
+    void aNullMemberIsLeftOutAtEveryOffset() {
+        for (int before = 0; before < 20; before++) {
+            for (int behind = 0; behind < 20; behind++) {
+                String start = "[" + "1".repeat(before) + "{";
+                String end = "}" + "]".repeat(behind);
+
+                assertThat(hashOf(start + "\"b\":null" + end)).isEqualTo(hashOf(start + end));
+            }
+        }
     }
 
     private static long hashOf(String json) {
