@@ -135,7 +135,7 @@ final class ReadConnection implements AutoCloseable {
     private void endTransaction(GuardedConnection connection) throws SQLException {
         try {
             if (reusable) {
-                connection.rollback();
+                connection.restartTransaction();
                 return;
             }
         } catch (SQLException e) {

@@ -98,6 +98,8 @@ public final class GuardedConnection extends JDBC4Connection {
     private final List<Cursor> cursors = new ArrayList<>();
     private @Nullable Guard guard; // null for the adapter's own SQL
     private @Nullable CoreStatement selectRowId;
+    private @Nullable PreparedStatement rollBack;
+    private @Nullable PreparedStatement begin;
 
     /** Takes a URI, because the driver would take a question mark in a plain path for the start of options. */
     public GuardedConnection(String uri, SQLiteConfig config) throws SQLException {
@@ -145,6 +147,16 @@ public final class GuardedConnection extends JDBC4Connection {
                 cursor.close();
             }
         }
+    }
+
+    /** Ends a query's transaction and begins the next. {@link #rollback()} would compile both statements each time. */
+    public void restartTransaction() throws SQLException {
+        if (rollBack == null || begin == null) {
+            rollBack = new JDBC4PreparedStatement(this, "ROLLBACK");
+            begin = new JDBC4PreparedStatement(this, "BEGIN");
+        }
+        Sql.step(rollBack);
+        Sql.step(begin);
     }
 
     private long lastRowId() throws SQLException {
