@@ -146,7 +146,7 @@ public record Plan(
         actions.addAll(subset(Set.of(ActionKind.TRANSFER), 0.8, draws));
         traits.addAll(isTimed(seed) ? Set.of(Trait.SELF_MANAGED, Trait.TIMED) : Set.of(Trait.SELF_MANAGED));
         RunTiming timing = new RunTiming(
-                24 * SECOND + PolicyProfile.of(plain).extraListeningNanos(),
+                28 * SECOND + PolicyProfile.of(plain).extraListeningNanos(),
                 draws.logUniform(SECOND / 2, 2 * SECOND),
                 /* clients= */ 3,
                 /* clientPauseNanos= */ SECOND / 3,
