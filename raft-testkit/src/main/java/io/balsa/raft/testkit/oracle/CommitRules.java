@@ -57,9 +57,7 @@ final class CommitRules {
         if (last > committedLog.size()) {
             Electorate committedBy = requireQuorum(view, last, before);
             committedLog.extend(view.log, last, term);
-            // Until the log has a membership entry, its first entry names the stores.
-            boolean isInitial = view.log.memberships().latest().index() == 0;
-            fullCheck.onCommitted(isInitial ? committedBy.withStores(view.log::storeOf) : committedBy, term);
+            fullCheck.onCommitted(committedBy, term);
         } else if (view.ledTerm == term && (ready.term() == term || view.heardLeaderTerm <= term)) {
             // It counted the replicas itself, even if a candidate then deposed it within the same Ready.
             committedLog.onLateCommit(term, last);
@@ -72,12 +70,16 @@ final class CommitRules {
      * counts only if the previous one was committed first (M2).
      */
     private Electorate requireQuorum(ServerView leader, long last, PreviousMembership before) {
-        Electorate current = leader.electorate();
-        if (before.electorate != current && before.electorate.isDurable(last, leader.log.hashAt(last))) {
-            return before.electorate;
+        boolean hasChanged = before.electorate != leader.electorate();
+        if (hasChanged) {
+            Electorate previous = leader.withNamedStores(before.electorate, before.index);
+            if (previous.isDurable(last, leader.log.hashAt(last))) {
+                return previous;
+            }
         }
+        Electorate current = leader.countedElectorate();
         requireDurable(leader, current, last);
-        if (before.electorate != current && before.index > committedLog.size()) {
+        if (hasChanged && before.index > committedLog.size()) {
             requireDurable(leader, before.electorate, before.index);
         }
         return current;

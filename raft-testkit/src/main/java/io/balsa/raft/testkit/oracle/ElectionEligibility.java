@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
@@ -17,6 +18,8 @@ import java.util.Deque;
  * ElectionRules} does not limit the election timer of such a server.
  */
 final class ElectionEligibility {
+
+    private static final int YIELD_TIMEOUTS = 6;
 
     /** A Ready whose writes are not durable yet, and the time at which it was produced. */
     private record PendingWrite(long number, long nanos, boolean hasHardState) {}
@@ -35,6 +38,10 @@ final class ElectionEligibility {
     private boolean isDiskFull;
     private long lastTransferNanos; // when a leadership transfer was last in progress
     private boolean hasRequestedTransfer;
+    private boolean wasLeader; // before the last step
+    private long commitIndex;
+    private long commitProgressNanos; // when it last committed, had nothing to commit, or did not lead
+    private long yieldsUntilNanos;
 
     ElectionEligibility(ServerView view, TimeLimits limits) {
         this.view = view;
@@ -47,15 +54,18 @@ final class ElectionEligibility {
         nowNanos = nanos;
         latestContactNanos = nanos;
         earliestContactNanos = earliestNanos;
+        yieldsUntilNanos = nanos;
     }
 
     void onLeaderContact() {
         latestContactNanos = nowNanos;
         earliestContactNanos = nowNanos;
+        yieldsUntilNanos = nowNanos;
         isRemoved = false;
     }
 
     void onStep(RaftCore core, Input input) {
+        watchCommits(core);
         if (input instanceof Input.TimePassed time) {
             nowNanos = time.nowNanos();
             lastTransferNanos = view.transfers.isInProgress() ? nowNanos : lastTransferNanos;
@@ -74,6 +84,19 @@ final class ElectionEligibility {
         } else if (input instanceof Input.Received received && received.message() instanceof RequestVoteReply reply) {
             onRemovalNotice(core, reply.removedAt());
         }
+    }
+
+    /** A leader that steps down after committing nothing for two slow syncs may let the others lead first (ADR 160). */
+    private void watchCommits(RaftCore core) {
+        boolean isLeader = core.role() == RaftRole.LEADER;
+        if (wasLeader && !isLeader && nowNanos - commitProgressNanos >= 2 * limits.maxSyncNanos()) {
+            yieldsUntilNanos = nowNanos + YIELD_TIMEOUTS * limits.timeoutNanos();
+        }
+        if (!isLeader || core.commitIndex() != commitIndex || core.commitIndex() == core.lastIndex()) {
+            commitProgressNanos = nowNanos;
+        }
+        wasLeader = isLeader;
+        commitIndex = core.commitIndex();
     }
 
     /** Records a notice that a membership without this server was committed at this index. */
@@ -157,6 +180,7 @@ final class ElectionEligibility {
                 && (!isDiskFull || isOnlyVoter(core))
                 && !isRemoved
                 && !isVotingSlowly()
+                && nowNanos - yieldsUntilNanos >= 0
                 && !(core.lastIndex() == 0 && waitsWhileEmpty(core))
                 && !isBoundSince(latestContactNanos);
     }

@@ -80,8 +80,13 @@ final class LogMirror {
     long storeOf(NodeId id) {
         LoggedMemberships.Entry latest = memberships.latest();
         return latest.index() == 0 && last > 0
-                ? committedLog.initialStores.storeOf(hashAt(1), id)
+                ? initialStoreOf(id)
                 : latest.membership().storeOf(id);
+    }
+
+    /** The store that the first entry names for a member; 0 if there is none. */
+    long initialStoreOf(NodeId id) {
+        return last == 0 ? 0 : committedLog.initialStores.storeOf(hashAt(1), id);
     }
 
     /** Appends entries, replacing any from their first index on. */

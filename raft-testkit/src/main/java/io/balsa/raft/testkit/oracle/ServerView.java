@@ -147,6 +147,16 @@ final class ServerView {
         return Objects.requireNonNull(electorate);
     }
 
+    /** The voters of the membership at this index of this log. The first entry names the stores of the initial membership. */
+    Electorate withNamedStores(Electorate members, long index) {
+        return index == 0 ? members.withStores(log::initialStoreOf) : members;
+    }
+
+    /** The voters whose votes and acknowledgements count now. */
+    Electorate countedElectorate() {
+        return withNamedStores(electorate(), log.memberships().latest().index());
+    }
+
     /** Whether this is the membership in effect. */
     @SuppressWarnings("ReferenceEquality") // an equal membership would only be adopted again
     boolean usesMembership(Membership membership) {

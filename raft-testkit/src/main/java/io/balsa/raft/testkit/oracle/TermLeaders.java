@@ -27,9 +27,10 @@ final class TermLeaders {
                     view.id + " leads term " + term + ", as "
                             + (isSameServer ? "it did before" : other.server + " does"));
         }
-        if (!view.electorate().isElected(view.id, term)) {
+        Electorate electorate = view.countedElectorate();
+        if (!electorate.isElected(view.id, term)) {
             throw new Violation(
-                    view.electorate().invariantViolatedByElection(view.id, term),
+                    electorate.invariantViolatedByElection(view.id, term),
                     view.id + " leads term " + term + " without the votes of a quorum");
         }
         view.requireLeaderCompleteness(term);

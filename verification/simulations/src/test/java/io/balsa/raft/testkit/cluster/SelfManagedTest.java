@@ -35,6 +35,12 @@ class SelfManagedTest {
         assertThat(run(345_593_226_733L).violation()).isEmpty();
     }
 
+    @Tag("long")
+    @Test
+    void aLeaderWhoseEntriesWereLostMayLetOthersCampaignFirst() {
+        assertThat(run(243).violation()).isEmpty();
+    }
+
     /** The mutants name this test, which stops at the first seed that fails. */
     @Test
     @Tag("soak")

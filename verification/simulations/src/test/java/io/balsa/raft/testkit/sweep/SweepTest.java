@@ -13,6 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("SweepTest: A sweep")
 class SweepTest {
@@ -40,6 +42,14 @@ class SweepTest {
     @DisplayName("of more fixed seeds finds no violation")
     void passesWithMoreSeeds() {
         assertThat(sweep(MORE_SEEDS).failures()).as("-Dsweep.from=%d", FROM).isEmpty();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(longs = {333_754_555_460L, 1_000_677_221_671_760L})
+    @DisplayName("counts a store that the first entry names, even after it is wiped")
+    void countsTheStoresOfTheFirstEntry(long seed) {
+        assertThat(new LibraryRun(seed).run().violation()).isEmpty();
     }
 
     @Tag("soak")
