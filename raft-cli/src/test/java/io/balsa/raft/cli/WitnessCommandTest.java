@@ -102,6 +102,7 @@ class WitnessCommandTest {
             witness.terminate();
             assertThat(witness.exitCode()).isEqualTo(143);
             assertThat(directory.resolve("events")).content().contains("node_stopped");
+            assertKnowsItsTermAtOnce(launcher, url);
         }
     }
 
@@ -112,6 +113,17 @@ class WitnessCommandTest {
 
         assertThat(witness("127.0.0.1:0").err()).contains("--data", "unresolved variable");
         assertThat(directory).doesNotExist();
+    }
+
+    private void assertKnowsItsTermAtOnce(Launcher launcher, String url) throws IOException {
+        try (ChildProcess restarted = launcher.start(directory, "restarted")) {
+            String firstReport = await().atMost(Duration.ofSeconds(60))
+                    .pollInterval(Duration.ofMillis(5))
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> get(url + "/health", TOKEN).body(), body -> !body.isEmpty());
+
+            assertThat(firstReport).as(restarted.log()).containsPattern("\"term\":[1-9]");
+        }
     }
 
     private void assertServesOperators(String url) throws IOException, InterruptedException {

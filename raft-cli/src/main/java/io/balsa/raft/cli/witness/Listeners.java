@@ -1,6 +1,7 @@
 package io.balsa.raft.cli.witness;
 
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.remote.http.AccessControl;
@@ -9,6 +10,8 @@ import io.balsa.raft.transport.http.HttpTransport;
 import io.balsa.raft.transport.http.Tls;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -91,6 +94,15 @@ final class Listeners {
                 .orElse(listen);
         require(!address(own).isAnyLocalAddress(), "--http on " + http.host() + " needs --http-advertise");
         return endpoint.advertise(own.withPort(http.port()).authority());
+    }
+
+    /** The endpoint starts after the node, but a port that is taken must leave the data directory unchanged. */
+    void requireFreeClientPort() throws CommandFailure {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.bind(new InetSocketAddress(address(http), http.port()));
+        } catch (IOException e) {
+            throw new CommandFailure("cannot listen for clients on " + http.authority() + ": " + e.getMessage());
+        }
     }
 
     private AccessControl access() {

@@ -77,16 +77,17 @@ public final class WitnessCommand extends Subcommand {
         RaftConfig config = settings.config();
         HttpTransport transport =
                 listeners.transport().silenceTimeout(config.electionTimeout()).build();
-        // The node opens its directory last, so a port that is taken leaves the directory unchanged.
         try (RaftNode node =
-                        builder(members).config(config).transport(transport).build();
-                RaftEndpoint endpoint = WitnessRoutes.addTo(listeners.endpoint(node, members), node)
-                        .links(transport::links)
-                        .start()) {
+                builder(members).config(config).transport(transport).build()) {
+            RaftEndpoint.Builder clients = WitnessRoutes.addTo(listeners.endpoint(node, members), node)
+                    .links(transport::links);
+            listeners.requireFreeClientPort();
             Runtime.getRuntime().addShutdownHook(new Thread(node::close, "witness-shutdown"));
-            node.start();
-            out().println("witness " + id + " of cluster '" + cluster + "' answers clients at " + endpoint.uri());
-            node.terminated().get();
+            node.start(); // first, or the endpoint would report term 0 until the store is open
+            try (RaftEndpoint endpoint = clients.start()) {
+                out().println("witness " + id + " of cluster '" + cluster + "' answers clients at " + endpoint.uri());
+                node.terminated().get();
+            }
             return ExitCode.OK;
         } catch (ExecutionException e) {
             throw new CommandFailure("the witness failed: " + e.getCause());
