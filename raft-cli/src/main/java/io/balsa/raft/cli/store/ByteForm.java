@@ -14,6 +14,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.util.RawValue;
 
@@ -32,13 +33,16 @@ enum ByteForm {
     private static final Pattern BINARY = Pattern.compile("[\\p{Cc}&&[^\\t\\n\\r]]");
     private static final Pattern LAYOUT = Pattern.compile("[\\t\\n\\r]");
 
-    /** The codecs of stored values have no limits either. */
-    private static final JsonFactory UNLIMITED = JsonFactory.builder()
+    /** The parser needs about 60 bytes of heap for each level. */
+    private static final int MAX_DEPTH = 100_000;
+
+    /** Only the depth is limited, because the codecs of stored values have no limits on lengths either. */
+    private static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNameLength(Integer.MAX_VALUE)
                     .maxStringLength(Integer.MAX_VALUE)
                     .maxNumberLength(Integer.MAX_VALUE)
-                    .maxNestingDepth(Integer.MAX_VALUE)
+                    .maxNestingDepth(MAX_DEPTH)
                     .build())
             .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             .build();
@@ -50,9 +54,9 @@ enum ByteForm {
     }
 
     /** Adds the bytes to the row, in a field whose name starts with this one. */
-    void put(Map<String, Object> row, String name, byte[] bytes) {
+    void put(Map<String, Object> row, String name, byte[] bytes) throws TableReader.RowRefused {
         Optional<String> text = this == AUTO || this == TEXT ? decode(bytes) : Optional.empty();
-        if (this == AUTO && text.isPresent() && isJson(text.get())) {
+        if (this == AUTO && text.isPresent() && isJson(name, text.get())) {
             String line = LAYOUT.matcher(text.get()).replaceAll(" ").trim(); // JSON has these only between tokens
             row.put(name, new RawValue(line));
             if (!line.equals(text.get()) || !Printer.isPrintable(line)) {
@@ -77,14 +81,17 @@ enum ByteForm {
         }
     }
 
-    private static boolean isJson(String text) {
+    private static boolean isJson(String name, String text) throws TableReader.RowRefused {
         // Jackson refuses the escape of an unpaired surrogate in a name, although it writes one, and JSON allows it.
-        try (JsonParser in = UNLIMITED.createParser(ObjectReadContext.empty(), text.replace("\\uD", "\\u0"))) {
+        try (JsonParser in = JSON.createParser(ObjectReadContext.empty(), text.replace("\\uD", "\\u0"))) {
             if (in.nextToken() == null) {
                 return false;
             }
             in.skipChildren();
             return in.nextToken() == null;
+        } catch (StreamConstraintsException e) {
+            throw new TableReader.RowRefused(
+                    "its " + name + " is nested more than " + MAX_DEPTH + " levels deep; use --" + name + "s text");
         } catch (JacksonException e) {
             return false;
         }

@@ -121,7 +121,7 @@ abstract class TableCommands extends Subcommand {
             return ExitCode.OK;
         }
 
-        private void print(byte[] key, byte[] value) throws CommandFailure {
+        private void print(byte[] key, byte[] value) throws CommandFailure, TableReader.RowRefused {
             Map<String, Object> row = new LinkedHashMap<>();
             keys.put(row, "key", key);
             values.put(row, "value", value);

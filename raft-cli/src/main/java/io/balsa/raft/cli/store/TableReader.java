@@ -19,13 +19,28 @@ final class TableReader {
     private static final byte[] MARKER = "\377balsa-tables\0\r\n".getBytes(ISO_8859_1);
     private static final int VERSION = 1;
 
+    /** Printing makes several copies of a key or value, so a larger share of the heap is not even read. */
+    private static final long MAX_BLOB_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
     /** A table's name and sizes. The sizes are those of the encoded keys and values, before compression. */
     record Table(String name, long rows, long keyBytes, long valueBytes) {}
 
     /** Receives the rows of one table, in the order of their keys. */
     interface RowAction {
-        void accept(byte[] key, byte[] value) throws CommandFailure;
+        void accept(byte[] key, byte[] value) throws CommandFailure, RowRefused;
     }
+
+    /** Why one row cannot be printed, and the remedy. */
+    static final class RowRefused extends Exception {
+
+        private static final long serialVersionUID = 1L;
+
+        RowRefused(String reason) {
+            super(reason);
+        }
+    }
+
+    private record RowSize(int keyBytes, int valueBytes) {}
 
     private final DataInputStream in;
     private final Optional<String> wanted;
@@ -77,11 +92,9 @@ final class TableReader {
         long valueBytes = 0;
         for (long left = rows; left > 0; left--) {
             if (isWanted) {
-                byte[] key = readBlob();
-                byte[] value = readBlob();
-                action.accept(key, value);
-                keyBytes += key.length;
-                valueBytes += value.length;
+                RowSize size = passRow("row " + (rows - left + 1) + " of table '" + name + "'");
+                keyBytes += size.keyBytes();
+                valueBytes += size.valueBytes();
             } else {
                 keyBytes += skipBlob();
                 valueBytes += skipBlob();
@@ -90,9 +103,30 @@ final class TableReader {
         return new Table(name, rows, keyBytes, valueBytes);
     }
 
+    private RowSize passRow(String row) throws IOException, CommandFailure {
+        try {
+            byte[] key = readBlob("key");
+            byte[] value = readBlob("value");
+            action.accept(key, value);
+            return new RowSize(key.length, value.length);
+        } catch (RowRefused e) {
+            throw new CommandFailure("cannot print " + row + ": " + e.getMessage());
+        } catch (OutOfMemoryError e) {
+            // Escapes can multiply a row's size. Only this thread allocates, and the row's copies are garbage by now.
+            throw new CommandFailure("cannot print " + row + ": it is " + tooLarge());
+        }
+    }
+
+    private static String tooLarge() {
+        return "too large for a heap of " + (Runtime.getRuntime().maxMemory() >> 20) + " MiB; raise it with java -Xmx";
+    }
+
     /** Allocates only as bytes arrive, so a corrupt length cannot exceed what the snapshot holds. */
-    private byte[] readBlob() throws IOException {
+    private byte[] readBlob(String part) throws IOException, RowRefused {
         int length = readLength();
+        if (length > MAX_BLOB_BYTES) {
+            throw new RowRefused("its " + part + " of " + length + " bytes is " + tooLarge());
+        }
         byte[] bytes = in.readNBytes(length);
         if (bytes.length < length) {
             throw new EOFException();

@@ -9,6 +9,8 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.Launcher;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -36,6 +38,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,6 +157,40 @@ class TableCommandsTest {
         assertThat(failure(2, "tables DIR/store")).contains("is a directory");
         assertThat(failure(2, "tables DIR/store --group 1")).contains("there is no file");
         assertThat(failure(2, "tables --data DIR/none")).contains("none");
+    }
+
+    @Test
+    void refusesADeeplyNestedRowUnlessItIsPrintedAsText() throws IOException {
+        String deep = "[".repeat(5_000) + "]".repeat(5_000);
+        shop.items.put("12", deep);
+        shop.items.put("apple", "[".repeat(1 << 20));
+        store(true, shop.snapshot().orElseThrow());
+
+        assertThat(run(1, "rows --table items --data DIR/store")).containsExactly("{\"key\":12,\"value\":" + deep + "}");
+        assertThat(err.toString())
+                .contains("row 2 of table 'items'", "nested more than 100000 levels", "--values text")
+                .hasLineCount(1);
+        assertThat(run(0, "rows --table items --values text --data DIR/store")).hasSize(2);
+    }
+
+    /** The first is refused by its length, and the second because each byte becomes an escape of six characters. */
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(ints = {50 << 20, 5 << 20})
+    void refusesARowThatASmallHeapCannotPrint(int bytes) throws IOException {
+        shop.items.put("12", "a".repeat(1 << 20));
+        shop.items.put("apple", "\0".repeat(bytes));
+        store(true, shop.snapshot().orElseThrow());
+
+        Result result = Launcher.java("-Xmx48m")
+                .mainClass(BalsaMain.class, "log", "snapshot", "rows", "--table", "items", "--values", "text")
+                .with("--data", directory.resolve("store").toString())
+                .run(directory);
+
+        assertThat(result.exitedWith(1).err())
+                .contains("row 2 of table 'items'", "too large for a heap", "-Xmx")
+                .hasLineCount(1);
+        assertThat(result.out()).hasLineCount(1);
     }
 
     @Test
