@@ -106,6 +106,8 @@ public final class Doctor {
     record Diagnosis(Finding finding, String sentence) {}
 
     private static final long MANY_ENTRIES = 10_000;
+    private static final String STARTING_ADVICE =
+            "its process is still starting, which takes long with a large log or state, so wait for it and watch its log";
 
     private final Collection<ServerReport> reports;
     private final List<ServerReport.Host> hosts;
@@ -163,7 +165,7 @@ public final class Doctor {
                 .or(groups::split)
                 .or(() -> ownProblem("FOREIGN_HISTORY", Finding.FOREIGN_HISTORY, "the foreign data is untouched"))
                 .or(() -> apply.failure(stopped(), neverApplied))
-                .or(() -> ownProblem("STOPPED", Finding.SERVER_DOWN, restartAdvice()))
+                .or(this::notRunning)
                 .or(bootstrap::lostVoters)
                 .or(() -> policy.flatMap(PolicyFindings::lostQuorum))
                 .or(groups::lostQuorum)
@@ -292,6 +294,17 @@ public final class Doctor {
                 "no quorum: of the voters " + voters + " only " + there + " answer"
                         + (unable.isEmpty() ? "" : ", and " + unable + " cannot vote") + "; start " + missing()
                         + unasked());
+    }
+
+    /** A server that has stopped needs the operator, so it comes before one that is starting. */
+    private Optional<Diagnosis> notRunning() {
+        return reports.stream()
+                .filter(report -> report.problem("STOPPED").isPresent())
+                .min(Comparator.comparing(ServerReport::isStarting))
+                .map(report -> new Diagnosis(
+                        Finding.SERVER_DOWN,
+                        "node " + report.id() + ": " + report.problem("STOPPED").orElse("") + "; "
+                                + (report.isStarting() ? STARTING_ADVICE : restartAdvice())));
     }
 
     private String restartAdvice() {

@@ -47,7 +47,7 @@ import tools.jackson.databind.JsonNode;
             "16:a disk is stalled",
             "17:a state machine has diverged",
             "18:a server has not caught up, or a command does not end",
-            "19:a server is down, or its state machine threw",
+            "19:a server is down or still starting, or its state machine threw",
             "20:no leader is elected",
             "21:not every voter was asked",
             "22:a server reports another problem",

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -37,6 +38,7 @@ record ServerReport(
             Set.of("REPLICAS_DIFFER", "OVERLOADED", "VERSIONS_DIFFER", "COMMAND_SKIPPED", "LOSSY_VALUE", "WITNESS");
 
     private static final double NOTABLE_SECONDS = 0.1;
+    private static final Pattern NOT_STARTED = Pattern.compile("(group [^:]*: )?the (node|host) was not started");
 
     /** What only a multi-group host reports. */
     record Host(boolean live) {}
@@ -122,6 +124,11 @@ record ServerReport(
         return problem.path("kind").asString("").equals("AWAITS_BOOTSTRAP")
                 ? "a replica on this server is empty, and waits for a leader"
                 : problem.path("sentence").asString();
+    }
+
+    /** Whether the start of the node or host has not ended. Every release reports that as {@code STOPPED}, in these words. */
+    boolean isStarting() {
+        return problem("STOPPED").filter(NOT_STARTED.asMatchPredicate()).isPresent();
     }
 
     /** The server's description of its problem of this kind; empty if it reports none. */
