@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupSourceTest {
 
     private final List<String> servers = new ArrayList<>();
+    private final List<String> exports = new CopyOnWriteArrayList<>();
     private HttpServer http;
 
     @TempDir
@@ -55,6 +57,35 @@ class BackupSourceTest {
     }
 
     @Test
+    void aBackupTriesEachOtherSoundReplicaOnce() {
+        serve("diverged", "'live':true,'problems':[{'kind':'DIVERGED'}]");
+        serve("witness", "'live':true,'ready':true,'witness':true");
+        serve("behind", "'live':true");
+        serve("first", "'live':true,'ready':true");
+        serve("second", "'live':true,'ready':true");
+
+        assertThat(backup("--json")).contains("chose first", "chose second", "chose behind");
+        assertThat(exports).containsExactly("first", "second", "behind");
+    }
+
+    @Test
+    void aLocalBackupDoesNotSettleForAnOlderState() {
+        serve("older", "'live':true,'appliedIndex':5");
+        serve("freshest", "'live':true,'appliedIndex':7");
+
+        assertThat(backup("--local")).contains("chose freshest").doesNotContain("chose older");
+    }
+
+    @Test
+    void aServerWithoutALeaderIsAskedAgainUntilTheTimeout() {
+        serve("leaderless", "'live':true", 503);
+        serve("broken", "'live':true");
+
+        assertThat(backup("--timeout=2s")).contains("chose leaderless", "chose broken");
+        assertThat(exports).containsOnlyOnce("broken").containsSubsequence("leaderless", "leaderless");
+    }
+
+    @Test
     void aReplicaThatMissedItsRemovalComesLast() {
         serve("removed", "'id':3,'live':true,'appliedIndex':7,'membershipIndex':2,'members':[{'id':1},{'id':3}]");
         serve("member", "'id':1,'live':true,'appliedIndex':4,'membershipIndex':9,'members':[{'id':1}]");
@@ -80,12 +111,19 @@ class BackupSourceTest {
     }
 
     private void serve(String name, String fields) {
+        serve(name, fields, 409);
+    }
+
+    private void serve(String name, String fields, int exportStatus) {
         byte[] health = ("{" + fields.replace('\'', '"') + "}").getBytes(UTF_8);
         http.createContext(register(name), request -> {
             JdkExchange exchange = new JdkExchange(request);
+            if (exchange.path().endsWith("/export")) {
+                exports.add(name);
+            }
             Response response = exchange.path().equals("/health")
                     ? Response.of(200, "application/json", health)
-                    : Response.error(409, "chose " + name);
+                    : Response.error(exportStatus, "chose " + name);
             response.with("Connection", "close").sendTo(exchange);
         });
     }

@@ -4,6 +4,7 @@ import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.ServerUrls;
+import io.balsa.raft.remote.waiting.Waits;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -50,6 +52,7 @@ public final class ClusterOptions {
     private record Route(List<URI> servers, Duration limit) {}
 
     private final Map<Route, AdminClient> clients = new ConcurrentHashMap<>();
+    private final Waits waits = new Waits();
 
     @Mixin
     private final CredentialOptions credentials = new CredentialOptions();
@@ -162,6 +165,20 @@ public final class ClusterOptions {
                 .cluster(clusterName)
                 .timeout(timeout())
                 .build();
+    }
+
+    /** Where a command names what it waits for between requests. The clients name their own waits. */
+    public Waits waits() {
+        return waits;
+    }
+
+    /** The reasons of the command's waits, and then those of its clients. */
+    List<String> waitsLasting(Duration atLeast) {
+        return Stream.concat(
+                        waits.lasting(atLeast).stream(),
+                        clients.values().stream().flatMap(client -> client.http().waitsLasting(atLeast).stream()))
+                .distinct()
+                .toList();
     }
 
     public Duration timeout() {

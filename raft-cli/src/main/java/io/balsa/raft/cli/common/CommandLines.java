@@ -39,15 +39,12 @@ public final class CommandLines {
                 .setExecutionExceptionHandler((failure, command, result) -> failed(failure, command));
     }
 
-    /** Runs the command, reporting progress on a terminal while it waits for the cluster. */
+    /** Runs the command, and reports what it waits for if it asks a cluster. */
     private static int execute(ParseResult line) {
         CommandLine command =
                 line.asCommandLineList().get(line.asCommandLineList().size() - 1);
-        boolean asksACluster = hasClusterOptions(command.getCommandSpec());
-        boolean isEndless = command.getCommandSpec().userObject() instanceof StillWorking.Endless;
-        Optional<StillWorking> working = asksACluster && !isEndless && StillWorking.hasTerminal()
-                ? Optional.of(StillWorking.on(line.commandSpec().name(), command.getErr()))
-                : Optional.empty();
+        Optional<WaitReporter> reporter = clusterOptionsOf(command.getCommandSpec())
+                .map(options -> WaitReporter.start(line.commandSpec().name(), command.getErr(), options));
         try {
             return new CommandLine.RunLast().execute(line);
         } catch (NoClassDefFoundError e) {
@@ -61,13 +58,16 @@ public final class CommandLines {
                             e),
                     command);
         } finally {
-            working.ifPresent(StillWorking::close);
+            reporter.ifPresent(WaitReporter::close);
         }
     }
 
-    private static boolean hasClusterOptions(CommandSpec command) {
-        return command.userObject() instanceof ClusterOptions
-                || command.mixins().values().stream().anyMatch(CommandLines::hasClusterOptions);
+    private static Optional<ClusterOptions> clusterOptionsOf(CommandSpec command) {
+        return command.userObject() instanceof ClusterOptions options
+                ? Optional.of(options)
+                : command.mixins().values().stream()
+                        .flatMap(mixin -> clusterOptionsOf(mixin).stream())
+                        .findFirst();
     }
 
     /** Makes picocli show the message of a wrong value as it is. */

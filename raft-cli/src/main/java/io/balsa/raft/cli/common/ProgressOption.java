@@ -1,6 +1,7 @@
 package io.balsa.raft.cli.common;
 
 import io.balsa.raft.storage.file.StoreInspection;
+import java.io.Console;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
@@ -18,6 +19,20 @@ public final class ProgressOption {
     }
 
     boolean isWanted() {
-        return forced || StillWorking.hasTerminal();
+        return forced || hasTerminal();
+    }
+
+    /** Whether the process runs in a terminal. Progress reports are for people, not for files. */
+    @SuppressWarnings("SystemConsoleNull") // the code below handles the change in JDK 22
+    private static boolean hasTerminal() {
+        Console console = System.console();
+        if (console == null) {
+            return false;
+        }
+        try { // from JDK 22 on, a console may exist without a terminal, so ask Console.isTerminal
+            return Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
+        } catch (ReflectiveOperationException e) {
+            return true;
+        }
     }
 }

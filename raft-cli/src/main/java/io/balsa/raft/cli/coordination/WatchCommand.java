@@ -1,6 +1,5 @@
 package io.balsa.raft.cli.coordination;
 
-import io.balsa.raft.cli.common.StillWorking;
 import io.balsa.raft.coordination.Coordinator;
 import io.balsa.raft.coordination.KeyValue;
 import io.balsa.raft.coordination.inspect.Inspector;
@@ -16,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "watch",
         description = "Prints keys and then their changes, until it is stopped. It may skip intermediate values.")
-final class WatchCommand extends CoordinationCommand implements StillWorking.Endless {
+final class WatchCommand extends CoordinationCommand {
 
     record Written(String event, String key, String value, long revision) {}
 
@@ -38,6 +37,11 @@ final class WatchCommand extends CoordinationCommand implements StillWorking.End
             throw usageError("--count must be positive");
         }
         CompletableFuture.anyOf(done, coordinator.watch(prefix, this::onList)).join();
+    }
+
+    @Override
+    boolean isEndless() {
+        return true;
     }
 
     private void onList(List<KeyValue> entries) {

@@ -4,6 +4,7 @@ import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.remote.admin.HttpCallException;
+import io.balsa.raft.remote.waiting.Waits;
 import io.balsa.raft.text.Lists;
 import java.time.Duration;
 import java.util.List;
@@ -77,20 +78,23 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
     private void createDespiteRaces(Hosts hosts, int group, List<Member> voters, StartLevels levels)
             throws CommandFailure {
         long beganNanos = System.nanoTime();
-        while (true) {
-            try {
-                create(hosts, group, voters, levels);
-                return;
-            } catch (HttpCallException e) {
-                boolean replicaExists = e.status() == 409 && e.refusal().isEmpty();
-                long waitedNanos = System.nanoTime() - beganNanos;
-                if (!ifNotExists
-                        || !replicaExists
-                        || waitedNanos > options.timeout(ELECTION_PATIENCE).toNanos()) {
-                    throw e;
+        try (Waits.Wait wait = options.waits().begin()) {
+            while (true) {
+                try {
+                    create(hosts, group, voters, levels);
+                    return;
+                } catch (HttpCallException e) {
+                    boolean replicaExists = e.status() == 409 && e.refusal().isEmpty();
+                    long waitedNanos = System.nanoTime() - beganNanos;
+                    if (!ifNotExists
+                            || !replicaExists
+                            || waitedNanos > options.timeout(ELECTION_PATIENCE).toNanos()) {
+                        throw e;
+                    }
                 }
+                wait.explain("another command is creating group " + group);
+                GroupBootstrap.pause();
             }
-            GroupBootstrap.pause();
         }
     }
 

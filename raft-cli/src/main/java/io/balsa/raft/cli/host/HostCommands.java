@@ -3,6 +3,7 @@ package io.balsa.raft.cli.host;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.remote.admin.HostClient;
+import io.balsa.raft.remote.waiting.Waits;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -39,12 +40,13 @@ public final class HostCommands {
 
     /** Balances the running hosts. The tally's errors name the hosts that could not take over. */
     static Tally balance(Hosts hosts) throws InterruptedException {
-        return untilSettled(round -> hosts.running().values().forEach(host -> round.add(host.balanceLeaders())));
+        return untilSettled(
+                hosts.waits(), round -> hosts.running().values().forEach(host -> round.add(host.balanceLeaders())));
     }
 
     /** Drains a host. The tally has an error unless the host leads no group at the end. */
-    static Tally drain(HostClient host) throws InterruptedException {
-        return untilSettled(round -> {
+    static Tally drain(HostClient host, Waits waits) throws InterruptedException {
+        return untilSettled(waits, round -> {
             round.add(host.drain());
             int leaders = host.status().path("totals").path("leaders").asInt();
             if (leaders > 0) {
@@ -54,23 +56,26 @@ public final class HostCommands {
     }
 
     /** Repeats transfers until a round finds nothing to do. Only the last round's failures count. */
-    private static Tally untilSettled(Consumer<Tally> transfers) throws InterruptedException {
+    private static Tally untilSettled(Waits waits, Consumer<Tally> transfers) throws InterruptedException {
         int moved = 0;
         long movedNanos = System.nanoTime();
-        for (int round = 1; ; round++) {
-            pause(); // before the first round too: the news of a recent drain or undrain takes a heartbeat
-            Tally tally = new Tally();
-            tally.succeed(moved);
-            transfers.accept(tally);
-            if (tally.succeeded() > moved) {
-                moved = tally.succeeded();
-                movedNanos = System.nanoTime();
-            } else if (tally.errors().isEmpty() || System.nanoTime() - movedNanos >= PATIENCE.toNanos()) {
-                return tally;
-            }
-            if (round == MAX_ROUNDS) {
-                tally.error("leadership has not settled after " + MAX_ROUNDS + " rounds");
-                return tally;
+        try (Waits.Wait wait = waits.begin()) {
+            wait.explain("leadership has not settled");
+            for (int round = 1; ; round++) {
+                pause(); // before the first round too: the news of a recent drain or undrain takes a heartbeat
+                Tally tally = new Tally();
+                tally.succeed(moved);
+                transfers.accept(tally);
+                if (tally.succeeded() > moved) {
+                    moved = tally.succeeded();
+                    movedNanos = System.nanoTime();
+                } else if (tally.errors().isEmpty() || System.nanoTime() - movedNanos >= PATIENCE.toNanos()) {
+                    return tally;
+                }
+                if (round == MAX_ROUNDS) {
+                    tally.error("leadership has not settled after " + MAX_ROUNDS + " rounds");
+                    return tally;
+                }
             }
         }
     }
@@ -103,7 +108,7 @@ public final class HostCommands {
 
         @Override
         public Integer call() throws CommandFailure, InterruptedException {
-            return report("moved the leader of", drain(Hosts.find(options).require(id)));
+            return report("moved the leader of", drain(Hosts.find(options).require(id), options.waits()));
         }
     }
 

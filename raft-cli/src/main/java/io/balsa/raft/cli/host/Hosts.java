@@ -11,6 +11,7 @@ import io.balsa.raft.remote.admin.HostClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.ServerUrls;
 import io.balsa.raft.remote.admin.json.AdminJson;
+import io.balsa.raft.remote.waiting.Waits;
 import io.balsa.raft.text.Numbers;
 import java.net.URI;
 import java.time.Duration;
@@ -184,6 +185,10 @@ public final class Hosts {
                 .stream()
                 .anyMatch(group -> group.lostQuorum(running).isPresent());
         return showsLoss ? survey.get() : reports;
+    }
+
+    Waits waits() {
+        return options.waits();
     }
 
     /** The stored replicas of a group, of which there must be one. */

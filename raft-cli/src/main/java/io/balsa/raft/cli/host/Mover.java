@@ -4,6 +4,7 @@ import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
+import io.balsa.raft.remote.waiting.Waits;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -51,25 +52,28 @@ final class Mover {
 
     /** Returns when the move is done, or another change has made it pointless. */
     void run() throws CommandFailure, InterruptedException {
-        for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(pause * 3 / 2, LONGEST_PAUSE_MILLIS)) {
-            long before = stepNanos;
-            try {
-                if (step(hosts.view(move.group()))) {
-                    return;
+        try (Waits.Wait wait = hosts.waits().begin()) {
+            for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(pause * 3 / 2, LONGEST_PAUSE_MILLIS)) {
+                long before = stepNanos;
+                try {
+                    if (step(hosts.view(move.group()))) {
+                        return;
+                    }
+                } catch (HttpCallException e) {
+                    if (e.isAccessDenied()) {
+                        throw e;
+                    }
+                    awaited = String.valueOf(e.getMessage());
                 }
-            } catch (HttpCallException e) {
-                if (e.isAccessDenied()) {
-                    throw e;
+                Duration limit = copying ? timeout : Collections.min(List.of(timeout, PATIENCE));
+                if (System.nanoTime() - stepNanos > limit.toNanos()) {
+                    withdrawUnreachedLearner();
+                    throw new CommandFailure(awaited);
                 }
-                awaited = String.valueOf(e.getMessage());
+                pause = stepNanos == before ? pause : FIRST_PAUSE_MILLIS;
+                wait.explain(stepNanos == before ? "group " + move.group() + ": " + awaited : "");
+                TimeUnit.MILLISECONDS.sleep(pause);
             }
-            Duration limit = copying ? timeout : Collections.min(List.of(timeout, PATIENCE));
-            if (System.nanoTime() - stepNanos > limit.toNanos()) {
-                withdrawUnreachedLearner();
-                throw new CommandFailure(awaited);
-            }
-            pause = stepNanos == before ? pause : FIRST_PAUSE_MILLIS;
-            TimeUnit.MILLISECONDS.sleep(pause);
         }
     }
 

@@ -2,6 +2,7 @@ package io.balsa.raft.cli.host;
 
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.remote.admin.HostClient;
+import io.balsa.raft.remote.waiting.Waits;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -31,33 +32,37 @@ final class RejoinHostCommand extends BulkCommand {
         HostClient host = hosts.require(id);
         int fewest = Integer.MAX_VALUE;
         long progressNanos = System.nanoTime();
-        while (true) {
-            List<GroupView> groups = hosts.groups().values().stream()
-                    .filter(group -> group.current().member(id).isPresent())
-                    .toList();
-            if (groups.isEmpty()) {
-                throw new CommandFailure(
-                        "found no group of host " + id + ": check the id, and add one of its peers to --cluster");
+        try (Waits.Wait wait = options.waits().begin()) {
+            while (true) {
+                List<GroupView> groups = hosts.groups().values().stream()
+                        .filter(group -> group.current().member(id).isPresent())
+                        .toList();
+                if (groups.isEmpty()) {
+                    throw new CommandFailure(
+                            "found no group of host " + id + ": check the id, and add one of its peers to --cluster");
+                }
+                SortedMap<Integer, String> lost = new TreeMap<>();
+                SortedMap<Integer, String> waiting = new TreeMap<>();
+                for (GroupView group : groups) {
+                    group.needsRecovery(hosts.running().keySet())
+                            .ifPresentOrElse(
+                                    loss -> lost.put(group.group(), loss),
+                                    () -> advance(host, group).ifPresent(reason -> waiting.put(group.group(), reason)));
+                }
+                if (!waiting.isEmpty() && waiting.size() < fewest) {
+                    wait.restart();
+                    fewest = waiting.size();
+                    progressNanos = System.nanoTime();
+                    progress("groups to catch up: " + fewest);
+                }
+                Duration idle = Duration.ofNanos(System.nanoTime() - progressNanos);
+                if (waiting.isEmpty() || idle.compareTo(options.timeout(Hosts.DEFAULT_TIMEOUT)) > 0) {
+                    lost.putAll(waiting);
+                    return finish(hosts, groups, lost);
+                }
+                wait.explain("group " + waiting.firstKey() + ": " + waiting.get(waiting.firstKey()));
+                HostCommands.pause();
             }
-            SortedMap<Integer, String> lost = new TreeMap<>();
-            SortedMap<Integer, String> waiting = new TreeMap<>();
-            for (GroupView group : groups) {
-                group.needsRecovery(hosts.running().keySet())
-                        .ifPresentOrElse(
-                                loss -> lost.put(group.group(), loss),
-                                () -> advance(host, group).ifPresent(reason -> waiting.put(group.group(), reason)));
-            }
-            if (!waiting.isEmpty() && waiting.size() < fewest) {
-                fewest = waiting.size();
-                progressNanos = System.nanoTime();
-                progress("groups to catch up: " + fewest);
-            }
-            Duration idle = Duration.ofNanos(System.nanoTime() - progressNanos);
-            if (waiting.isEmpty() || idle.compareTo(options.timeout(Hosts.DEFAULT_TIMEOUT)) > 0) {
-                lost.putAll(waiting);
-                return finish(hosts, groups, lost);
-            }
-            HostCommands.pause();
         }
     }
 

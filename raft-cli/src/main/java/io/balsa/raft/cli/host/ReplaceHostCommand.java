@@ -8,6 +8,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.remote.admin.HostClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.ServerUrls;
+import io.balsa.raft.remote.waiting.Waits;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -47,37 +48,41 @@ final class ReplaceHostCommand extends BulkCommand {
         Set<Integer> affected = new HashSet<>();
         int fewest = Integer.MAX_VALUE;
         long progressNanos = System.nanoTime();
-        while (true) {
-            Hosts hosts = Hosts.find(options);
-            HostClient successor = hosts.require(newId);
-            Collection<GroupView> views = hosts.groups().values();
-            List<Replica> groups = views.stream().map(GroupView::current).toList();
-            List<Replica> remaining = groups.stream().filter(this::isUnfinished).toList();
-            if (affected.isEmpty()) {
-                check(groups, hosts.running().keySet());
-            }
-            remaining.forEach(group -> affected.add(group.group()));
-            if (!remaining.isEmpty() && remaining.size() < fewest) {
-                fewest = remaining.size();
-                progressNanos = System.nanoTime();
-                warn("groups to move: " + fewest);
-            }
-            if (remaining.isEmpty()
-                    || Duration.ofNanos(System.nanoTime() - progressNanos)
-                                    .compareTo(options.timeout(Hosts.DEFAULT_TIMEOUT))
-                            > 0) {
-                return finish(hosts, groups, affected.size() - remaining.size());
-            }
-            for (GroupView view : views) {
-                if (isUnfinished(view.current())) {
-                    if (view.on(newId).isEmpty()) {
-                        successor.join(view.group(), view.seedsFor(newId));
-                    }
-                    correctAddress(view.current());
+        try (Waits.Wait wait = options.waits().begin()) {
+            while (true) {
+                Hosts hosts = Hosts.find(options);
+                HostClient successor = hosts.require(newId);
+                Collection<GroupView> views = hosts.groups().values();
+                List<Replica> groups = views.stream().map(GroupView::current).toList();
+                List<Replica> remaining = groups.stream().filter(this::isUnfinished).toList();
+                if (affected.isEmpty()) {
+                    check(groups, hosts.running().keySet());
                 }
+                remaining.forEach(group -> affected.add(group.group()));
+                if (!remaining.isEmpty() && remaining.size() < fewest) {
+                    wait.restart();
+                    fewest = remaining.size();
+                    progressNanos = System.nanoTime();
+                    warn("groups to move: " + fewest);
+                }
+                if (remaining.isEmpty()
+                        || Duration.ofNanos(System.nanoTime() - progressNanos)
+                                        .compareTo(options.timeout(Hosts.DEFAULT_TIMEOUT))
+                                > 0) {
+                    return finish(hosts, groups, affected.size() - remaining.size());
+                }
+                wait.explain("group " + remaining.get(0).group() + " needs a leader, and host " + newId + " to catch up");
+                for (GroupView view : views) {
+                    if (isUnfinished(view.current())) {
+                        if (view.on(newId).isEmpty()) {
+                            successor.join(view.group(), view.seedsFor(newId));
+                        }
+                        correctAddress(view.current());
+                    }
+                }
+                hosts.running().values().forEach(this::replaceOn);
+                HostCommands.pause();
             }
-            hosts.running().values().forEach(this::replaceOn);
-            HostCommands.pause();
         }
     }
 

@@ -81,7 +81,7 @@ public final class Coverage {
         return lines;
     }
 
-    private List<String> errors() {
+    List<String> errors() {
         List<String> errors = new ArrayList<>(gaps);
         errors.addAll(failures);
         return errors;

@@ -7,6 +7,7 @@ import io.balsa.raft.cli.host.GroupFailure;
 import io.balsa.raft.cli.host.GroupView;
 import io.balsa.raft.cli.host.Hosts;
 import io.balsa.raft.remote.admin.HttpCallException;
+import io.balsa.raft.remote.waiting.Waits;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -66,15 +67,18 @@ public final class GroupScan {
                 Collections.min(List.of(PATIENCE, options.timeout(PATIENCE))).toNanos();
         Watched watched = new Watched(visitor);
         Coverage coverage = once(watched, progress);
-        for (int pass = 2; ; pass++) {
-            if (!coverage.isComplete()) {
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-            }
-            coverage = pass(watched, GroupProgress.silent(), new TreeSet<>(coverage.failed()));
-            if (coverage.isComplete()
-                    || pass == MAX_PASSES
-                    || System.nanoTime() - watched.workedNanos > patienceNanos) {
-                return coverage;
+        try (Waits.Wait wait = options.waits().begin()) {
+            for (int pass = 2; ; pass++) {
+                if (!coverage.isComplete()) {
+                    wait.explain(coverage.errors().stream().findFirst().orElse(""));
+                    TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                }
+                coverage = pass(watched, GroupProgress.silent(), new TreeSet<>(coverage.failed()));
+                if (coverage.isComplete()
+                        || pass == MAX_PASSES
+                        || System.nanoTime() - watched.workedNanos > patienceNanos) {
+                    return coverage;
+                }
             }
         }
     }

@@ -5,6 +5,7 @@ import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.Printer;
 import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.remote.waiting.Waits;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,11 +71,16 @@ public final class VerifyCommand extends Subcommand {
         return verdict.exitCode();
     }
 
-    private static List<GroupReport> compare(List<Group> groups, AdminClient client, long deadlineNanos) {
+    private List<GroupReport> compare(List<Group> groups, AdminClient client, long deadlineNanos) {
         ExecutorService threads = Executors.newCachedThreadPool(); // one for each member of a group
         try {
             return groups.stream()
-                    .map(group -> new Comparison(group, client, threads, deadlineNanos).run())
+                    .map(group -> {
+                        try (Waits.Wait wait = options.waits().begin()) {
+                            wait.explain("the replicas of group " + group.id() + " must reach one index and hash their state");
+                            return new Comparison(group, client, threads, deadlineNanos).run();
+                        }
+                    })
                     .toList();
         } finally {
             threads.shutdownNow();

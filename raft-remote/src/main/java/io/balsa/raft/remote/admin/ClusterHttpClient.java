@@ -3,6 +3,7 @@ package io.balsa.raft.remote.admin;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.remote.admin.json.ClusterIdentity;
 import io.balsa.raft.remote.admin.json.StrictJson;
+import io.balsa.raft.remote.waiting.Waits;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -18,7 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +61,7 @@ public final class ClusterHttpClient {
     private final Optional<String> token;
     private final boolean plaintext;
     private final HttpClient http;
+    private final Waits waits;
     private volatile URI preferred;
     private volatile boolean hasHadAnswer;
 
@@ -87,6 +91,7 @@ public final class ClusterHttpClient {
                         cluster.stream().anyMatch(ClusterHttpClient::isTls) ? TLS_CONNECT_TIMEOUT : CONNECT_TIMEOUT);
         tls.ifPresent(builder::sslContext);
         this.http = builder.build();
+        this.waits = new Waits();
     }
 
     private ClusterHttpClient(ClusterHttpClient original, List<URI> cluster, Duration timeout) {
@@ -97,6 +102,7 @@ public final class ClusterHttpClient {
         this.plaintext = original.plaintext;
         this.preferred = cluster.get(0);
         this.http = original.http;
+        this.waits = original.waits;
     }
 
     List<URI> servers() {
@@ -115,6 +121,11 @@ public final class ClusterHttpClient {
     /** Asks this server first the next time, instead of the one that answered last. */
     public void beginWith(URI server) {
         preferred = server;
+    }
+
+    /** What the calls that have been blocked for this long are waiting for, as text for people. Any thread may ask. */
+    public List<String> waitsLasting(Duration atLeast) {
+        return waits.lasting(atLeast);
     }
 
     /** Sends a request that a healthy server answers within four seconds. The path includes any query. */
@@ -175,8 +186,13 @@ public final class ClusterHttpClient {
                             HttpResponse.BodySubscribers.ofFile(file, StandardOpenOption.WRITE),
                             written -> new byte[0]);
                 });
-        try {
-            return answerOf(server, awaitDownload(future, file, bytes -> progress.transferred(bytes, total.get())));
+        try (Waits.Wait wait = waits.begin()) {
+            wait.explain(server + " has not begun to send its export");
+            return answerOf(server, awaitDownload(future, file, bytes -> {
+                wait.restart();
+                wait.explain(server + " has sent nothing since byte " + bytes + " of its export");
+                progress.transferred(bytes, total.get());
+            }));
         } catch (ExecutionException e) {
             throw new IOException(reasonOf(Objects.requireNonNullElse(e.getCause(), e)), e);
         } catch (InterruptedException e) {
@@ -248,7 +264,12 @@ public final class ClusterHttpClient {
 
     private HttpAnswer send(
             String method, String path, byte[] body, UnknownOutcome whenUnknown, Duration longestAttempt) {
-        Attempts attempts = new Attempts(longestAttempt);
+        try (Waits.Wait wait = waits.begin()) {
+            return send(method, path, body, whenUnknown, new Attempts(longestAttempt, wait));
+        }
+    }
+
+    private HttpAnswer send(String method, String path, byte[] body, UnknownOutcome whenUnknown, Attempts attempts) {
         while (true) {
             URI server = attempts.next;
             String failure;
@@ -294,8 +315,9 @@ public final class ClusterHttpClient {
 
     private HttpResponse<byte[]> exchange(HttpRequest.Builder request, String method, byte[] body) throws IOException {
         request.method(method, body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
-        try {
+        try (Waits.Wait wait = waits.begin()) {
             HttpRequest built = request.build();
+            wait.explain("no reply to " + method + " " + built.uri());
             long deadlineNanos =
                     System.nanoTime() + built.timeout().orElse(timeout).toNanos();
             return http.send(built, response -> new TimedBody(deadlineNanos));
@@ -331,9 +353,12 @@ public final class ClusterHttpClient {
         private long pauseMillis = FIRST_PAUSE_MILLIS;
         private boolean mayHaveHappened;
         private final Duration longest;
+        private final Waits.Wait wait;
+        private final Map<URI, String> failures = new LinkedHashMap<>();
 
-        Attempts(Duration longest) {
+        Attempts(Duration longest, Waits.Wait wait) {
             this.longest = longest;
+            this.wait = wait;
         }
 
         private HttpRequest.Builder nextRequest(String path) throws ConnectException {
@@ -379,6 +404,8 @@ public final class ClusterHttpClient {
                         (mayHaveHappened ? "the outcome is unknown" : "nothing was done")
                                 + ", no server completed the request within " + timeout.toMillis() + " ms: " + failure);
             }
+            failures.put(next, failure);
+            wait.explain(String.join("; ", failures.values()));
             pause();
             redirects = 0;
             next = following;

@@ -1,11 +1,9 @@
 package io.balsa.raft.examples.kvstore.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.cli.common.ExitCode;
-import io.balsa.raft.cli.common.StillWorking;
 import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.kvstore.KvStoreMain;
 import io.balsa.raft.examples.kvstore.http.FakeServerFixture;
@@ -185,20 +183,6 @@ class ClientCommandsTest extends FakeServerFixture {
         all.add(command);
         // Some commands have an alias.
         new LinkedHashSet<>(command.getSubcommands().values()).forEach(one -> addAll(one, all));
-    }
-
-    @Test
-    @DisplayName("print progress on a terminal when they take longer than a second")
-    void printProgress() {
-        StringWriter err = new StringWriter();
-
-        try (StillWorking working = StillWorking.on("kvstore", new PrintWriter(err, true))) {
-            assertThat(working).isNotNull();
-            assertThat(err.toString()).isEmpty();
-            await().until(() -> !err.toString().isEmpty());
-        }
-
-        assertThat(err.toString()).startsWith("kvstore: still working after 1 s");
     }
 
     @Test
