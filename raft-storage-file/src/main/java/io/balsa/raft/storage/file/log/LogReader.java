@@ -30,6 +30,7 @@ public final class LogReader implements Closeable {
     private final TreeSet<Long> bases = new TreeSet<>();
 
     private final OpenFiles<Long> openFiles;
+    private final StretchCursor cursor = new StretchCursor();
     private boolean closed;
 
     public LogReader(Disk disk, NodeIdentity identity, List<SegmentHeader> segments) {
@@ -67,32 +68,24 @@ public final class LogReader implements Closeable {
         }
     }
 
-    /** Reads and verifies these ranges of entries. */
-    public List<EntryRun> read(List<RunIndex.Range> ranges) throws IOException {
-        List<EntryRun> runs = new ArrayList<>(ranges.size());
-        for (RunIndex.Range range : ranges) {
-            EntryRun whole = range.staged().isPresent() ? range.staged().get() : readRun(range);
-            runs.add(whole.slice(range.from(), range.to()));
+    /** Reads and verifies these ranges of entries, and stops once their runs reach {@code maxBytes}. */
+    public List<EntryRun> read(List<RunIndex.Range> ranges, int maxBytes) throws IOException {
+        Batch batch = new Batch(ranges.size(), maxBytes);
+        for (int i = 0; i < ranges.size() && !batch.isFull(); i++) {
+            RunIndex.Range range = ranges.get(i);
+            if (range instanceof RunIndex.InRecord one) {
+                batch.add(runIn(readRecord(one), one.offset(), one.from()), one.from(), one.to());
+            } else if (range instanceof RunIndex.Staged staged) {
+                batch.add(staged.run(), staged.from(), staged.to());
+            } else {
+                readStretch((RunIndex.InStretch) range, batch);
+            }
         }
-        return runs;
+        return batch.runs;
     }
 
-    private EntryRun readRun(RunIndex.Range range) throws IOException {
-        ByteBuffer record = readRecord(range);
-        return RecordHeader.decode(record, 0, range.offset(), identity.storeId())
-                .filter(header -> header.length() == range.length())
-                .flatMap(header -> header.runOf(record.slice(RecordHeader.BYTES, record.limit() - RecordHeader.BYTES)))
-                .orElseThrow(() -> corrupt(range));
-    }
-
-    private synchronized ByteBuffer readRecord(RunIndex.Range range) throws IOException {
-        if (closed) {
-            throw new IOException("the log reader is closed");
-        }
-        Long base = bases.floor(range.offset());
-        if (base == null) {
-            throw new StorageException("entry " + range.from() + " was compacted into a snapshot during the read");
-        }
+    private synchronized ByteBuffer readRecord(RunIndex.InRecord range) throws IOException {
+        long base = segmentOf(range.offset(), range.from());
         try {
             ByteBuffer record = ByteBuffer.allocate(RecordHeader.BYTES + range.length());
             return BadBlocks.read(openFiles.open(base), record, range.offset() - base);
@@ -102,16 +95,80 @@ public final class LogReader implements Closeable {
         }
     }
 
-    private CorruptionException corrupt(RunIndex.Range range) {
-        Long base = bases.floor(range.offset());
+    private synchronized void readStretch(RunIndex.InStretch range, Batch batch) throws IOException {
+        long base = segmentOf(range.offset(), range.from());
+        try {
+            cursor.seek(openFiles.open(base), base, range, batch.missingBytes());
+            while (cursor.index() <= range.to() && !batch.isFull()) {
+                EntryRun run = runIn(cursor.record(), cursor.offset(), cursor.index());
+                if (run.firstIndex() != cursor.index()) {
+                    throw corrupt(cursor.offset(), cursor.index());
+                }
+                if (run.lastIndex() >= range.from()) {
+                    batch.add(run, Math.max(range.from(), run.firstIndex()), Math.min(range.to(), run.lastIndex()));
+                }
+                cursor.pass(run);
+            }
+        } catch (IOException e) {
+            openFiles.close(base);
+            throw e;
+        }
+    }
+
+    private long segmentOf(long offset, long entry) throws IOException {
+        if (closed) {
+            throw new IOException("the log reader is closed");
+        }
+        Long base = bases.floor(offset);
+        if (base == null) {
+            throw new StorageException("entry " + entry + " was compacted into a snapshot during the read");
+        }
+        return base;
+    }
+
+    /** Verifies the record that was read at this log offset, and returns its run. */
+    private EntryRun runIn(ByteBuffer record, long offset, long entry) {
+        int bodyBytes = record.limit() - RecordHeader.BYTES;
+        return RecordHeader.decode(record, 0, offset, identity.storeId())
+                .filter(header -> header.length() == bodyBytes)
+                .flatMap(header -> header.runOf(record.slice(RecordHeader.BYTES, bodyBytes)))
+                .orElseThrow(() -> corrupt(offset, entry));
+    }
+
+    private synchronized CorruptionException corrupt(long offset, long entry) {
+        Long base = bases.floor(offset);
         long start = base == null ? 0 : base;
-        return Corruption.of(
-                disk, FileNames.segment(start), range.offset() - start, range.from(), "the log record is corrupt");
+        return Corruption.of(disk, FileNames.segment(start), offset - start, entry, "the log record is corrupt");
     }
 
     @Override
     public synchronized void close() throws IOException {
         closed = true;
         openFiles.close();
+    }
+
+    /** The result of one read, which takes at least one run. */
+    private static final class Batch {
+
+        private final List<EntryRun> runs;
+        private long missingBytes;
+
+        Batch(int expectedRuns, int maxBytes) {
+            runs = new ArrayList<>(expectedRuns);
+            missingBytes = Math.max(1, maxBytes);
+        }
+
+        void add(EntryRun whole, long from, long to) {
+            runs.add(whole.slice(from, to));
+            missingBytes -= whole.sizeBytes();
+        }
+
+        long missingBytes() {
+            return missingBytes;
+        }
+
+        boolean isFull() {
+            return missingBytes <= 0;
+        }
     }
 }

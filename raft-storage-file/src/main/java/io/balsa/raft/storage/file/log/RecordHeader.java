@@ -77,13 +77,18 @@ public record RecordHeader(
         return RecordKind.ofCode(in.getInt(at + KIND_AT))
                 .map(kind -> new RecordHeader(
                         kind,
-                        in.getInt(at + 12),
+                        lengthAt(in, at),
                         offset,
                         in.getLong(at + 24),
                         in.getLong(at + 32),
                         in.getInt(at + 40),
                         in.getInt(at + 44)))
                 .filter(RecordHeader::isConsistent);
+    }
+
+    /** The body length in the header at {@code at}, unverified. */
+    static int lengthAt(ByteBuffer in, int at) {
+        return in.getInt(at + 12);
     }
 
     /** Whether these bytes start like a header for this log offset, even a torn one. */

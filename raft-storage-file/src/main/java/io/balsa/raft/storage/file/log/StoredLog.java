@@ -81,7 +81,7 @@ public final class StoredLog implements Closeable {
 
     public List<EntryRun> read(long from, long to, int maxBytes) throws IOException {
         try {
-            return reader.read(index.find(from, to, maxBytes));
+            return reader.read(index.find(from, to, maxBytes), maxBytes);
         } catch (CorruptionException e) {
             onCorruptSegment(e.file());
             throw e;
