@@ -3,6 +3,7 @@ package io.balsa.raft.session;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +33,11 @@ public final class SessionSection {
     private static final int BOUND_VERSION = 2;
     private static final int DROPPED = -1;
     private static final int FAILED = 0x8000_0000;
-    private static final int HEAD_BYTES = 1 + Integer.BYTES;
-    private static final int SESSION_BYTES = 4 * Long.BYTES + Integer.BYTES;
-    private static final int RESULT_BYTES = 4 * Long.BYTES + Integer.BYTES;
+
+    // The sizes of the fixed parts, each of which ends with a u32 that says how much follows.
+    public static final int HEAD_BYTES = 1 + Integer.BYTES;
+    public static final int SESSION_BYTES = 4 * Long.BYTES + Integer.BYTES;
+    public static final int RESULT_BYTES = 4 * Long.BYTES + Integer.BYTES;
 
     private final List<Session> sessions; // private copies
 
@@ -85,10 +88,40 @@ public final class SessionSection {
         out.write(kept.result());
     }
 
+    /** The number of sessions that follow the section's head. */
+    public static int sessionsAfter(ByteBuffer head) throws IOException {
+        checkVersion(Byte.toUnsignedInt(head.get(0)));
+        return count(head.getInt(HEAD_BYTES - Integer.BYTES));
+    }
+
+    /** The number of results that follow a session's fixed part. */
+    public static int resultsAfter(ByteBuffer session) throws IOException {
+        return count(session.getInt(SESSION_BYTES - Integer.BYTES));
+    }
+
+    /** The number of bytes that follow a result's fixed part. */
+    public static int bytesAfter(ByteBuffer result) throws IOException {
+        int length = result.getInt(RESULT_BYTES - Integer.BYTES);
+        return length == DROPPED || isFailure(length) ? 0 : count(length);
+    }
+
+    private static int count(int value) throws IOException {
+        check(value >= 0, "the sessions have a negative count or length");
+        return value;
+    }
+
+    private static boolean isFailure(int length) {
+        return (length & ~Character.MAX_VALUE) == FAILED;
+    }
+
+    private static void checkVersion(int version) throws IOException {
+        check(version == VERSION || version == BOUND_VERSION, "unknown session format version " + version);
+    }
+
     /** Reads the sessions in ascending id order, and checks them against the limits. */
     static List<Session> readFrom(DataInput in, SessionLimits limits) throws IOException {
         int version = in.readUnsignedByte();
-        check(version == VERSION || version == BOUND_VERSION, "unknown session format version " + version);
+        checkVersion(version);
         int count = in.readInt();
         check(count >= 0 && count <= limits.maxSessions(), "there are " + count + " sessions");
         List<Session> sessions = new ArrayList<>(count);
@@ -140,7 +173,7 @@ public final class SessionSection {
         long term = in.readLong();
         long fingerprint = in.readLong();
         int length = in.readInt();
-        if ((length & ~Character.MAX_VALUE) == FAILED) {
+        if (isFailure(length)) {
             return KeptResult.failure(index, term, fingerprint, length & Character.MAX_VALUE);
         }
         boolean dropped = length == DROPPED;

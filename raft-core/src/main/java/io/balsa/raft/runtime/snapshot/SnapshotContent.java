@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PushbackInputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -49,6 +50,9 @@ public final class SnapshotContent {
     static final int MAX_SECTION_BYTES_IN_ALL = 16 << 20;
 
     static final int MAX_SECTIONS = 64;
+
+    /** The size of the magic, the version and the flags. */
+    public static final int HEADER_BYTES = Integer.BYTES + 2;
 
     private static final int MAGIC = 0x424C5353;
     private static final int VERSION = 1;
@@ -195,11 +199,16 @@ public final class SnapshotContent {
         return FileManifest.isFileSet(prefix);
     }
 
-    private static Opened openStream(InputStream in) throws IOException {
-        DataInputStream header = new DataInputStream(in);
-        int magic = header.readInt();
-        int version = header.readUnsignedByte();
-        int flags = header.readUnsignedByte();
+    /** Whether these first bytes begin a stream in this format, which a file set does not. */
+    public static boolean hasMagic(ByteBuffer header) {
+        return header.getInt(0) == MAGIC;
+    }
+
+    /** Checks the first {@link #HEADER_BYTES}, and returns whether the rest is deflated. */
+    public static boolean isDeflated(ByteBuffer header) throws IOException {
+        int magic = header.getInt();
+        int version = Byte.toUnsignedInt(header.get());
+        int flags = Byte.toUnsignedInt(header.get());
         if (magic != MAGIC || version != VERSION || (flags & ~DEFLATED) != 0) {
             throw new IOException(String.format(
                     Locale.ROOT,
@@ -208,9 +217,16 @@ public final class SnapshotContent {
                     version,
                     flags));
         }
+        return (flags & DEFLATED) != 0;
+    }
+
+    private static Opened openStream(InputStream in) throws IOException {
+        byte[] header = new byte[HEADER_BYTES];
+        new DataInputStream(in).readFully(header);
+        boolean deflated = isDeflated(ByteBuffer.wrap(header));
         Inflater inflater = new Inflater();
         try {
-            InputStream body = (flags & DEFLATED) != 0 ? new InflaterInputStream(in, inflater, BUFFER_BYTES) : in;
+            InputStream body = deflated ? new InflaterInputStream(in, inflater, BUFFER_BYTES) : in;
             return new Opened(readSections(new DataInputStream(body)), body, inflater, Optional.empty());
         } catch (IOException | RuntimeException e) {
             inflater.end();
@@ -220,18 +236,10 @@ public final class SnapshotContent {
 
     private static List<Section> readSections(DataInputStream in) throws IOException {
         List<Section> sections = new ArrayList<>();
-        int bytesLeft = MAX_SECTION_BYTES_IN_ALL;
+        SectionLimit limit = new SectionLimit();
         for (int id = in.readUnsignedShort(); id != 0; id = in.readUnsignedShort()) {
             int length = in.readInt();
-            if (length < 0 || id > Short.MAX_VALUE) {
-                throw new IOException("invalid section " + id + " of " + length + " bytes");
-            }
-            if (length > bytesLeft || sections.size() == MAX_SECTIONS) {
-                throw new IOException("section " + id + " of " + length + " bytes exceeds the limit of " + MAX_SECTIONS
-                        + " sections and " + MAX_SECTION_BYTES_IN_ALL
-                        + " bytes in all; the snapshot is corrupt, or a later version wrote it");
-            }
-            bytesLeft -= length;
+            limit.take(id, length);
             byte[] bytes = in.readNBytes(length);
             if (bytes.length < length) {
                 throw new IOException("section " + id + " ends after " + bytes.length + " of " + length + " bytes");
@@ -239,5 +247,26 @@ public final class SnapshotContent {
             sections.add(new Section(id, bytes));
         }
         return List.copyOf(sections);
+    }
+
+    /** Holds the sections of one snapshot to the limits. */
+    public static final class SectionLimit {
+
+        private int sections;
+        private int bytesLeft = MAX_SECTION_BYTES_IN_ALL;
+
+        /** Counts the next section, before its bytes are read. */
+        public void take(int id, int length) throws IOException {
+            if (length < 0 || id > Short.MAX_VALUE) {
+                throw new IOException("invalid section " + id + " of " + length + " bytes");
+            }
+            if (length > bytesLeft || sections == MAX_SECTIONS) {
+                throw new IOException("section " + id + " of " + length + " bytes exceeds the limit of " + MAX_SECTIONS
+                        + " sections and " + MAX_SECTION_BYTES_IN_ALL
+                        + " bytes in all; the snapshot is corrupt, or a later version wrote it");
+            }
+            bytesLeft -= length;
+            sections++;
+        }
     }
 }
