@@ -168,7 +168,7 @@ final class WitnessRules {
         return fullVotersMeetEveryQuorum(target, id -> storedIndex(id) >= index);
     }
 
-    private long storedIndex(NodeId id) {
+    long storedIndex(NodeId id) {
         Progress follower = leader.follower(id);
         if (follower == null) {
             return id.equals(core.self()) ? log.durableIndex() : 0;

@@ -22,7 +22,7 @@ final class CoreTuning {
 
     private CoreTuning() {}
 
-    static CoreSettings of(RaftConfig config, boolean hosted, Transport transport) {
+    static CoreSettings of(RaftConfig config, ReplicaKind kind, boolean hosted, Transport transport) {
         CoreSettings settings = new CoreSettings(
                 config.electionTimeout().toNanos(),
                 config.heartbeatInterval().toNanos(),
@@ -32,7 +32,7 @@ final class CoreTuning {
                 window(config.pipelining(), config, hosted),
                 config.maxPendingBytes(),
                 share(config.logCacheBytes(), config, hosted),
-                options(config, hosted, transport));
+                options(config, kind, hosted, transport));
         return hosted
                 ? Objects.requireNonNull(LAST_HOSTED.updateAndGet(last -> settings.equals(last) ? last : settings))
                 : settings;
@@ -48,7 +48,7 @@ final class CoreTuning {
         return hosted ? Math.max(config.maxBatchBytes(), bytes / Hosting.GROUP_SHARE) : bytes;
     }
 
-    private static CoreOptions options(RaftConfig config, boolean hosted, Transport transport) {
+    private static CoreOptions options(RaftConfig config, ReplicaKind kind, boolean hosted, Transport transport) {
         SnapshotConfig snapshots = config.snapshots();
         long timeout = config.electionTimeout().toNanos();
         return new CoreOptions(
@@ -56,8 +56,9 @@ final class CoreTuning {
                 config.maxSyncDelay().toNanos(),
                 config.silenceThreshold().toNanos(),
                 config.catchUpTimeout().toNanos(),
-                // By default, a restart keeps the entries that the last snapshot has left for absent members.
-                snapshots.explicitSettings().contains("trailingEntries") ? snapshots.trailingEntries() : Long.MAX_VALUE,
+                snapshots.explicitSettings().contains("trailingEntries")
+                        ? snapshots.trailingEntries()
+                        : kind.trailingEntriesAtStart(),
                 snapshots.chunkBytes(),
                 snapshots.bytesPerSecond(),
                 hosted,

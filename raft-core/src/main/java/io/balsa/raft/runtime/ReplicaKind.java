@@ -33,6 +33,14 @@ enum ReplicaKind {
         return this == WITNESS ? 0 : config.divergenceInterval();
     }
 
+    /**
+     * The default until the first snapshot. A full replica keeps the entries that its last snapshot has left for absent members. A
+     * witness's floor keeps those, and the witness must drop the others even if no command comes to cause another marker.
+     */
+    long trailingEntriesAtStart() {
+        return this == WITNESS ? 0 : Long.MAX_VALUE;
+    }
+
     /** Where a received snapshot goes. A witness keeps only a marker of it. */
     Storage snapshotTarget(Storage storage) {
         return this == WITNESS ? MarkerSink.before(storage) : storage;

@@ -130,7 +130,7 @@ final class StateAssembly {
                 bootstrap.rules(firstEntries, parts.options().explicitBootstrap());
         RaftCore created = new RaftCore(
                 parts.self(),
-                CoreTuning.of(parts.config(), placement.isShared(), parts.transport()),
+                CoreTuning.of(parts.config(), replica.kind, placement.isShared(), parts.transport()),
                 stored,
                 seams.random(),
                 seams.clock().nanoTime(),

@@ -39,9 +39,13 @@ final class WitnessCluster implements AutoCloseable {
     long witnessFreeBytes = Long.MAX_VALUE;
 
     WitnessCluster(int size, long... witnessIds) {
+        this(CONFIG, size, witnessIds);
+    }
+
+    WitnessCluster(RaftConfig config, int size, long... witnessIds) {
         LongStream.of(witnessIds).forEach(witnesses::add);
         stepped = new SteppedCluster(
-                SteppedNode.voters(LongStream.rangeClosed(1, size).toArray()), CONFIG, this::inRole);
+                SteppedNode.voters(LongStream.rangeClosed(1, size).toArray()), config, this::inRole);
         stepped.awaitLeader();
         advance(3);
     }

@@ -5,6 +5,7 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.PeerProgress;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.WitnessFloor;
 import io.balsa.raft.runtime.agent.Sender;
@@ -30,7 +31,7 @@ public final class FloorService implements MessageFilter {
         if (!(message instanceof WitnessFloor question)) {
             return true;
         }
-        long index = core.role() == RaftRole.LEADER ? storedByAllBut(question.from()) : 0;
+        long index = core.role() == RaftRole.LEADER ? floorOf(question.from()) : 0;
         if (index > 0 && question.index() == WitnessFloor.QUESTION) {
             cycle.step(new Input.FloorReached(index));
             sender.sendNodeMessage(new WitnessFloor(core.currentTerm(), core.self(), question.from(), index));
@@ -38,16 +39,25 @@ public final class FloorService implements MessageFilter {
         return false;
     }
 
+    /** A witness that is short of space keeps nothing for a learner, and nothing that a quorum without it has stored (ADR 254). */
+    private long floorOf(NodeId witness) {
+        boolean isShort = core.followers().stream()
+                .anyMatch(peer -> peer.id().equals(witness) && peer.readiness() == Readiness.DISK_FULL);
+        return isShort
+                ? Math.max(storedByAllBut(witness, /* withLearners= */ false), core.committedWithoutWitness())
+                : storedByAllBut(witness, /* withLearners= */ true);
+    }
+
     /**
      * A learner counts while it replies, because it may be promoted at any moment. A voter counts until its removal or demotion is
      * committed, because another leader may undo that.
      */
-    private long storedByAllBut(NodeId witness) {
+    private long storedByAllBut(NodeId witness, boolean withLearners) {
         long index = Math.min(core.commitIndex(), core.durableIndex());
         for (PeerProgress peer : core.followers()) {
             boolean counts = core.membership().isVoter(peer.id())
                     || core.committedMembership().isVoter(peer.id())
-                    || (!peer.isLeaving() && peer.silentNanos() < timeoutNanos);
+                    || (withLearners && !peer.isLeaving() && peer.silentNanos() < timeoutNanos);
             if (counts && !peer.id().equals(witness)) {
                 index = Math.min(index, peer.matchIndex());
             }
