@@ -5,7 +5,7 @@ import io.balsa.raft.testkit.load.LoadedGroup;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The committed members of a run, as the target of an overload. */
+/** The committed members of a run, as the target of an overload. A witness serves no requests, so it gets no load. */
 record LoadedCluster(ClusterRun run) implements LoadedGroup {
 
     @Override
@@ -16,8 +16,9 @@ record LoadedCluster(ClusterRun run) implements LoadedGroup {
     @Override
     public List<Replica> replicas() {
         return run.servers().stream()
-                .filter(server ->
-                        server.hasStepped() && run.tracker().committed().contains(server.id()))
+                .filter(server -> server.hasStepped()
+                        && !server.isWitness()
+                        && run.tracker().committed().contains(server.id()))
                 .map(server -> new Replica(server, server.node().orElseThrow()))
                 .toList();
     }

@@ -25,6 +25,9 @@ import java.util.concurrent.CompletableFuture;
 /** The roles, the further faults and the further checks of a run with {@link Trait#WITNESS}. The oracle checks X1 and X3 to X5. */
 final class WitnessRun {
 
+    /** A witness with less free space is nearly full. */
+    static final long HEADROOM_BYTES = 256 << 20;
+
     /** Less than a witness's headroom, and more than any run writes. */
     static final long NEARLY_FULL_BYTES = 100 << 20;
 
@@ -82,12 +85,14 @@ final class WitnessRun {
         }
     }
 
+    /** A witness is nearly full at once, or as soon as its own log has grown a little. */
     private void nearlyFillDisks() {
         long nanos = draws.between(SECOND, 8 * SECOND);
+        long freeBytes = draws.nextBoolean() ? NEARLY_FULL_BYTES : HEADROOM_BYTES + draws.nextInt(4 << 10);
         for (SimulatedServer server : run.servers()) {
             if (server.isWitness() && !server.isDiskFull()) {
-                run.world().log(server, () -> "is nearly full");
-                server.disk().capacity(server.disk().usedBytes() + NEARLY_FULL_BYTES);
+                run.world().log(server, () -> "has " + freeBytes + " bytes free");
+                server.disk().capacity(server.disk().usedBytes() + freeBytes);
                 run.world().in(nanos, server::restoreDiskSpace);
                 count(WitnessCounter.NEARLY_FULL);
             }

@@ -34,7 +34,7 @@ public enum WitnessCounter implements Floor {
     CONVERSIONS_TO_WITNESS("emptied members restarted as a witness", 60),
     /** An emptied witness restarted as a full replica. */
     CONVERSIONS_TO_FULL("emptied witnesses restarted as a full replica", 35),
-    /** A witness had less free space than its headroom. */
+    /** A witness had less free space than its headroom, or barely more. */
     NEARLY_FULL("nearly full witnesses", 900),
     /** After the faults, a witness dropped its log. */
     LOGS_RELEASED("logs released after the faults", 700),
@@ -42,6 +42,8 @@ public enum WitnessCounter implements Floor {
     TAKEOVERS("takeovers through a witness", 80),
     /** In a scenario, reads and a demotion worked while a nearly full witness stopped the commands. */
     DEMOTIONS_WHEN_NEARLY_FULL("demotions beside a nearly full witness", 80),
+    /** In a scenario, commands filled the witness up to its headroom while a full replica's disk hung. */
+    FILLS_BESIDE_HUNG_DISKS("witnesses filled beside a hung disk", 40),
     /** In a scenario, a member returned from an earlier image of its disk. */
     ROLLBACKS("rollbacks in a group with a witness", 140),
     /** In a scenario, a group grew again from a forced membership. */

@@ -2,6 +2,8 @@ package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.PeerProgress;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -91,12 +93,20 @@ final class CopyRules {
      * A leader lets a witness drop the entries up to this index.
      *
      * @param commitIndex the leader's, which may have risen since its last Ready; the next Ready checks it (S7)
+     * @param followers what they have last reported to the leader
      */
-    void onFloor(ServerView leader, long index, long commitIndex) {
+    void onFloor(ServerView leader, long index, long commitIndex, List<PeerProgress> followers) {
         if (index > commitIndex || index > leader.log.last()) {
             throw new Violation("X5", leader.id + " grants the floor " + index + ", which is not committed");
         }
         Membership membership = leader.electorate().membership();
+        boolean witnessIsShort = followers.stream()
+                .anyMatch(peer -> peer.readiness() == Readiness.DISK_FULL && views.apply(peer.id()).store().isWitness);
+        Predicate<NodeId> isCopy =
+                id -> !storeOf(membership, id).isWitness && !lacks(membership, id, index, leader.log.hashAt(index));
+        if (witnessIsShort && Quorums.isQuorum(membership, isCopy)) {
+            return;
+        }
         for (NodeId id : votersOf(membership).toList()) {
             boolean counts = !storeOf(membership, id).isWitness && index > lostIndex;
             if (counts && lacks(membership, id, index, leader.log.hashAt(index))) {

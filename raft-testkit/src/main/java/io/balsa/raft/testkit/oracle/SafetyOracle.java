@@ -322,7 +322,7 @@ public final class SafetyOracle implements ServerEvents {
         }
         onStep(id, input);
         if (input instanceof Input.FloorReached floor && !view.store().isWitness) {
-            copies.onFloor(view, floor.index(), core.commitIndex());
+            copies.onFloor(view, floor.index(), core.commitIndex(), core.followers());
         }
         view.effects.onStep(core, input);
         view.commitRecords.onStep(input);

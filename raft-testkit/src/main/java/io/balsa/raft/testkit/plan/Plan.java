@@ -163,13 +163,12 @@ public record Plan(
 
     /**
      * The options of this seed's cluster with a witness: those of {@link #of} with three or five voters, and with more of the faults and
-     * changes that move a witness's floor. The run draws which servers are witnesses. An overload needs equal nodes, so it is left out.
+     * changes that move a witness's floor. The run draws which servers are witnesses.
      */
     public static Plan withWitness(long seed) {
         Plan plain = of(seed);
         Draws draws = Draws.stream(seed, "with a witness");
         Set<Trait> traits = new TreeSet<>(plain.traits);
-        traits.remove(Trait.OVERLOAD);
         traits.add(Trait.WITNESS);
         RunTiming timing = plain.timing;
         Plan plan = plain.withTraits(traits)
@@ -190,6 +189,7 @@ public record Plan(
             return plan.with(members(5, 0)); // as figure 3.7 needs
         }
         Set<Fault> faults = subset(WITNESS_FAULTS, 0.4, draws);
+        faults.addAll(subset(Set.of(Fault.STALL), 0.3, Draws.stream(seed, "hung disks")));
         faults.addAll(plain.faults);
         Set<ActionKind> actions = subset(WITNESS_ACTIONS, 0.5, draws);
         actions.addAll(plain.operatorProfile.actionKinds());

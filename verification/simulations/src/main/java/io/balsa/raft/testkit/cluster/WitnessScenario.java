@@ -35,6 +35,12 @@ final class WitnessScenario {
     private static final int[] ALL = {1, 2, WITNESS};
     private static final List<Integer> VOTERS = List.of(1, 2, WITNESS);
     private static final int EPISODES = 3;
+    private static final int WINDOW_BYTES = 4 << 10;
+    private static final int FLOOD_CLIENTS = 8;
+    private static final int FLOOD_COMMAND_BYTES = 500;
+
+    /** Two windows, and what the clients send while a few reports of the witness are lost. */
+    private static final int MAX_HEADROOM_USED_BYTES = 48 << 10;
 
     private final ScriptedRun script;
     private final Coverage coverage;
@@ -42,7 +48,9 @@ final class WitnessScenario {
     private final List<String> acknowledged = new ArrayList<>();
 
     WitnessScenario(long seed, Optional<Trace> trace, Coverage coverage) {
-        Plan plan = Plan.scripted(seed, config -> {});
+        Plan plan = Plan.scripted(seed, config -> config.maxCommandBytes(1 << 10)
+                .maxBatchBytes(1 << 10)
+                .maxInflightBytes(WINDOW_BYTES));
         Set<Trait> traits = new TreeSet<>(plan.traits());
         traits.add(Trait.WITNESS);
         script = new ScriptedRun(plan.withTraits(traits), trace);
@@ -88,11 +96,21 @@ final class WitnessScenario {
 
     /** Commands must stop, also under a new leader, while reads and the demotion that releases the log go on (X7). */
     private void nearlyFillWitness(int present, int absent) {
-        script.kill(absent);
-        work(present);
         SimulatedServer witness = script.server(WITNESS);
-        witness.disk().capacity(witness.disk().usedBytes() + WitnessRun.NEARLY_FULL_BYTES);
-        script.advance(script.run.plan().config().silenceThreshold().toNanos() + 2 * SECOND);
+        if (draws.nextBoolean()) {
+            script.kill(absent);
+            work(present);
+            witness.disk().capacity(witness.disk().usedBytes() + WitnessRun.NEARLY_FULL_BYTES);
+            script.advance(script.run.plan().config().silenceThreshold().toNanos() + 2 * SECOND);
+        } else {
+            script.server(absent).hangDisk();
+            var unused = script.awaitLeader(1, 2).node().propose(new byte[] {'x'}); // a hung leader then steps down
+            write(present);
+            witness.disk().capacity(witness.disk().usedBytes() + WitnessRun.HEADROOM_BYTES + 2 * WINDOW_BYTES);
+            require("X8", "the refusal of a flood", () -> floodUntilRefused(present));
+            witness.disk().capacity(witness.disk().usedBytes() + WitnessRun.NEARLY_FULL_BYTES);
+            coverage.count(WitnessCounter.FILLS_BESIDE_HUNG_DISKS);
+        }
         requireRefusal(present);
         if (draws.nextBoolean()) {
             script.restart(present);
@@ -114,6 +132,36 @@ final class WitnessScenario {
         coverage.count(WitnessCounter.DEMOTIONS_WHEN_NEARLY_FULL);
     }
 
+    /** The hung replica still replies to heartbeats. The witness's disk shows whether the leader stops in time (X8). */
+    private void floodUntilRefused(int id) {
+        List<CompletableFuture<?>> open = new ArrayList<>();
+        script.await(
+                "a refusal",
+                () -> {
+                    long usedBytes = WitnessRun.HEADROOM_BYTES
+                            - script.server(WITNESS).disk().usableBytes();
+                    if (usedBytes > MAX_HEADROOM_USED_BYTES) {
+                        throw new Violation("X8", "commands use " + usedBytes + " bytes of the witness's headroom");
+                    }
+                    if (open.stream().anyMatch(WitnessScenario::lackedSpace)) {
+                        return true;
+                    }
+                    open.removeIf(CompletableFuture::isDone);
+                    while (open.size() < FLOOD_CLIENTS) {
+                        String command = "flood " + draws.nextLong() + ".".repeat(FLOOD_COMMAND_BYTES);
+                        open.add(script.get(id).node().propose(command.getBytes(StandardCharsets.UTF_8)));
+                    }
+                    return false;
+                },
+                SECOND / 4);
+    }
+
+    private static boolean lackedSpace(CompletableFuture<?> result) {
+        return result.handle((applied, failure) -> failure instanceof ProposalRefusedException refused
+                        && refused.reason() == ProposalRefusedException.Reason.DISK_FULL)
+                .getNow(false);
+    }
+
     /** A leader that has just lost its term or its contact to the witness fails a command for another reason. */
     private void requireRefusal(int id) {
         Throwable failure = null;
@@ -122,8 +170,7 @@ final class WitnessScenario {
                     .node()
                     .propose(("refused " + draws.nextLong()).getBytes(StandardCharsets.UTF_8));
             failure = script.awaitDone(result).handle((applied, cause) -> cause).join();
-            if (failure instanceof ProposalRefusedException refused
-                    && refused.reason() == ProposalRefusedException.Reason.DISK_FULL) {
+            if (lackedSpace(result)) {
                 return;
             }
             if (failure == null) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The invariants are X1 to X7 in {@code docs/internals/invariants.md}. */
+/** The invariants are X1 to X8 in {@code docs/internals/invariants.md}. */
 @DisplayName("WitnessTest: A group with a witness")
 class WitnessTest {
 
@@ -42,13 +42,14 @@ class WitnessTest {
     void passesTheScenario() {
         Coverage coverage = new Coverage();
 
-        for (long seed = 1; seed <= 4; seed++) {
+        for (long seed = 1; seed <= 7; seed++) {
             new WitnessScenario(seed, Optional.empty(), coverage).run();
         }
 
         assertThat(List.of(
                         WitnessCounter.TAKEOVERS,
                         WitnessCounter.DEMOTIONS_WHEN_NEARLY_FULL,
+                        WitnessCounter.FILLS_BESIDE_HUNG_DISKS,
                         WitnessCounter.ROLLBACKS,
                         WitnessCounter.RECOVERIES))
                 .allMatch(counter -> coverage.of(counter) > 0);
