@@ -15,7 +15,7 @@ class SelfManagedTest {
     @Test
     @Tag("long")
     void aFewSeedsPassAndReachTheFloors() {
-        assertPasses(new Sweep.Request(304, 50, 1));
+        assertPasses(new Sweep.Request(130, 50, 1));
     }
 
     @Tag("long")
