@@ -106,6 +106,53 @@ class WitnessCommandTest {
         }
     }
 
+    @ParameterizedTest(name = "explicit: {0}")
+    @CsvSource({"true", "false"})
+    @Tag("long")
+    @DisplayName("bootstraps with replicas that have priorities and addresses without a scheme")
+    void bootstraps(boolean explicit) throws Exception {
+        List<String> addresses =
+                Ports.free(4).stream().map(port -> "127.0.0.1:" + port).toList();
+        Launcher launcher = Launcher.java()
+                .mainClass(BalsaMain.class, "witness", "--cluster", "shop", "--id", "3", "--priorities", "1=10,2=5")
+                .with("--data", directory.resolve("data").toString(), "--explicit-bootstrap=" + explicit)
+                .with("--peers", "1=" + addresses.get(0) + ",2=" + addresses.get(1) + ",3=" + addresses.get(2))
+                .with("--listen", addresses.get(2), "--http", addresses.get(3), "--election-timeout", "600ms");
+        try (ChildProcess witness = launcher.start(directory)) {
+            witness.awaitLines(1, "witness 3 of cluster 'shop' answers clients");
+            try (RaftEndpoint first = preferred(1, addresses, explicit);
+                    RaftEndpoint second = preferred(2, addresses, explicit)) {
+                String servers = first.uri() + "," + second.uri() + "," + addresses.get(3);
+                List<String> command = explicit
+                        ? List.of("bootstrap", "--cluster", servers)
+                        : List.of("doctor", "--wait=30s", "--cluster", servers);
+
+                InProcess.run(BalsaMain.commandLine(), command)
+                        .succeeded();
+
+                await().until(() -> nodes.get(1).status().membershipIndex() > 0);
+                assertThat(nodes.get(1).status().membership().members().values())
+                        .extracting(member -> member.address() + " " + member.priority() + " " + member.witness())
+                        .containsExactly(
+                                addresses.get(0) + " 10 false",
+                                addresses.get(1) + " 5 false",
+                                addresses.get(2) + " 0 true");
+            }
+        }
+    }
+
+    private RaftEndpoint preferred(int id, List<String> addresses, boolean explicit) {
+        RaftNode.Builder builder = nodes.builder(id)
+                .transport(HttpTransport.builder().listen(addresses.get(id - 1)).build());
+        for (int member = 1; member <= 3; member++) {
+            builder.member(member, addresses.get(member - 1));
+        }
+        builder.priority(1, 10).priority(2, 5);
+        return RaftEndpoint.builder(nodes.start(explicit ? builder.explicitBootstrap() : builder))
+                .admin()
+                .start();
+    }
+
     @Test
     @DisplayName("refuses a directory with an unresolved variable")
     void refusesAnUnresolvedDirectory() throws IOException {
@@ -168,6 +215,8 @@ class WitnessCommandTest {
             --set snapshots.minLogPercent=5000   | minLogPercent
             --heartbeat 1h                       | heartbeatInterval
             --address-override 2                 | ID=ADDRESS
+            --priorities 1                       | a priority must be ID=N
+            --priorities 4=1                     | node 4 has a priority, but is not among the members
             --tls-key key.pem                    | --tls-certificate, --tls-key and --tls-authorities
             --http-tls-key key.pem               | --http-tls-certificate, --http-tls-key and
             --http-access no-such-file           | cannot read --http-access

@@ -143,7 +143,11 @@ public final class OperatorBootstrap {
         nodes.put(Report.EmptyMember.of(server.membership()), new ArrayList<>(List.of(server.self())));
         replies.forEach((id, reply) -> {
             if (reply.report() instanceof Report.EmptyMember member) {
-                nodes.computeIfAbsent(member, list -> new ArrayList<>()).add(id);
+                Report.EmptyMember known = nodes.keySet().stream()
+                        .filter(member::agreesWith)
+                        .findFirst()
+                        .orElse(member);
+                nodes.computeIfAbsent(known, list -> new ArrayList<>()).add(id);
             }
         });
         return nodes.values().stream()

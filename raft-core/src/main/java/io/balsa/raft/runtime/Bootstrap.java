@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime;
 
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
@@ -13,6 +14,7 @@ import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.StoreMark;
 import io.balsa.raft.runtime.feature.history.FirstEntries;
 import io.balsa.raft.runtime.health.AddressReport;
+import io.balsa.raft.runtime.health.NewAddresses;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StorageFullException;
@@ -45,6 +47,33 @@ record Bootstrap(StoredState state, StoreOrigin origin) {
     }
 
     /**
+     * Checks the addresses that an empty node would bring into a membership. A node with data keeps its list, and the seeds of a
+     * joining node are members already.
+     *
+     * @throws IllegalArgumentException if they break the rules of {@link NewAddresses}
+     */
+    static void checkNewAddresses(StoredState stored, NodeParts parts) {
+        if (isEmpty(stored)) {
+            Collection<Member> added = parts.initialMembership().contains(parts.self())
+                    ? parts.initialMembership().members().values()
+                    : parts.options().selfManaged().stream()
+                            .map(own -> new Member(parts.self(), own.ownAddress()))
+                            .toList();
+            refuseIfAny(NewAddresses.of(parts.transport()).problems(added));
+        }
+    }
+
+    private static boolean isEmpty(StoredState stored) {
+        return stored.promised().equals(LogPosition.ZERO) && stored.last().index() == 0;
+    }
+
+    private static void refuseIfAny(List<String> problems) {
+        if (!problems.isEmpty()) {
+            throw new IllegalArgumentException("the node cannot start:\n  " + String.join("\n  ", problems));
+        }
+    }
+
+    /**
      * Reconciles the stored state with the configuration. The configured addresses apply until the log has a
      * membership. The voters and learners are fixed once the store has an entry, or may have taken part in a first
      * election. A joining node may be given different seed members at each start.
@@ -53,8 +82,6 @@ record Bootstrap(StoredState state, StoreOrigin origin) {
      * @throws IllegalArgumentException if a configured address applies and is unusable
      */
     static Bootstrap of(StoredState stored, NodeParts parts, SupportedLevels levels) {
-        boolean isEmpty =
-                stored.promised().equals(LogPosition.ZERO) && stored.last().index() == 0;
         StoreOrigin recorded = StoreMark.read(stored);
         StoreOrigin origin = recorded.atStart(stored, marksStores(levels));
         if (!stored.memberships().isEmpty() || stored.snapshot().isPresent()) {
@@ -67,13 +94,10 @@ record Bootstrap(StoredState state, StoreOrigin origin) {
         boolean differs = !joins && !hasSameRoles(founding, parts.initialMembership());
         boolean mayHaveBootstrapped =
                 stored.hardState().currentTerm() > 0 && origin.heardOf() == 0 && founding.contains(parts.self());
-        if (differs && (!isEmpty || mayHaveBootstrapped)) {
+        if (differs && (!isEmpty(stored) || mayHaveBootstrapped)) {
             throw otherMembers(founding, parts, "start it with the initial membership");
         }
-        List<String> unusable = AddressReport.unusableConfigured(parts, parts::withOverride);
-        if (!unusable.isEmpty()) {
-            throw new IllegalArgumentException("the node cannot start:\n  " + String.join("\n  ", unusable));
-        }
+        refuseIfAny(AddressReport.unusableConfigured(parts, parts::withOverride));
         if (differs || (origin.marked() && !recorded.marked())) {
             if (!store(parts, StoreMark.write(parts.initialMembership(), stored.identity(), origin), differs)
                     && differs) {

@@ -1,10 +1,14 @@
 package io.balsa.raft.text;
 
+import java.net.IDN;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,7 +37,9 @@ public record Endpoint(Scheme scheme, String host, int port) {
             + "(?:\\[(?<bracketed>[^\\]]+)]|(?<host>[^:/\\[]+))(?::0*(?<port>\\d{1,9}))?/?");
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\w][\\p{L}\\w.-]*");
     private static final Pattern DOTTED_QUAD = Pattern.compile("\\d+\\.\\d+\\.\\d+\\.[\\d.]+");
-    private static final Pattern IPV6 = Pattern.compile("([\\p{XDigit}:.]+)(?:%[\\w.-]+)?");
+    private static final Pattern IPV6 = Pattern.compile("([\\p{XDigit}:.]+)(%[\\w.-]+|)");
+    private static final Pattern LEADING_ZEROS = Pattern.compile("\\b0+(?=\\d)");
+    private static final Pattern WILDCARD = Pattern.compile("0+(?:[.:]0+)*+");
 
     /**
      * Validates host and port.
@@ -77,6 +83,35 @@ public record Endpoint(Scheme scheme, String host, int port) {
         return of(address, text);
     }
 
+    /** Like {@link #parse}, but empty for any other text, such as an address of a custom transport. */
+    public static Optional<Endpoint> tryParse(String text) {
+        try {
+            return Optional.of(parse(text));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns a text that is equal for all spellings of one host and port, whatever their scheme. Two names of one machine stay
+     * different. Text that is not an address is returned as it is.
+     */
+    public static String canonical(String text) {
+        return tryParse(text)
+                .map(address -> address.canonicalHost() + ":" + address.port)
+                .orElse(text);
+    }
+
+    /** Whether two texts have the same {@linkplain #canonical canonical form}. */
+    public static boolean isSame(String one, String other) {
+        return one.equals(other) || canonical(one).equals(canonical(other));
+    }
+
+    /** Whether the host stands for all interfaces, as {@code 0.0.0.0} and {@code [::]} do. */
+    public boolean isWildcard() {
+        return WILDCARD.matcher(canonicalHost()).matches();
+    }
+
     /** Whether the address was written with {@code https://}. */
     public boolean isHttps() {
         return scheme == Scheme.HTTPS;
@@ -98,21 +133,36 @@ public record Endpoint(Scheme scheme, String host, int port) {
     }
 
     /**
-     * Returns a URI without a path. The scheme defaults to {@code http}.
+     * Returns a URI without a path. The scheme defaults to {@code http}, and an international name is converted to ASCII.
      *
      * @throws IllegalArgumentException if {@link URI} does not support the host, such as a name with an underscore
      */
     public URI toUri() {
-        if (!isUriAuthority(authority())) {
+        String ascii = host.contains(":") ? authority() : IDN.toASCII(host) + ":" + port;
+        if (!isUriAuthority(ascii)) {
             throw new IllegalArgumentException("the JDK's HTTP client cannot connect to the host '" + host
                     + "'; use a full IP address, or a name of ASCII letters, digits and hyphens without underscores");
         }
-        return URI.create((isHttps() ? "https://" : "http://") + authority());
+        return URI.create((isHttps() ? "https://" : "http://") + ascii);
     }
 
     @Override
     public String toString() {
         return scheme == Scheme.NONE ? authority() : scheme.name().toLowerCase(Locale.ROOT) + "://" + authority();
+    }
+
+    private String canonicalHost() {
+        Matcher literal = IPV6.matcher(host);
+        try {
+            if (host.contains(":") && literal.matches()) { // the JDK never looks up a host in brackets
+                return InetAddress.getByName("[" + literal.group(1) + "]").getHostAddress() + literal.group(2);
+            }
+            return DOTTED_QUAD.matcher(host).matches()
+                    ? LEADING_ZEROS.matcher(host).replaceAll("")
+                    : IDN.toASCII(host).toLowerCase(Locale.ROOT);
+        } catch (UnknownHostException | IllegalArgumentException e) {
+            return host; // no transport can dial it
+        }
     }
 
     private static Endpoint of(Matcher address, String text) {

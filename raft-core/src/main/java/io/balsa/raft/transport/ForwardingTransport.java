@@ -38,6 +38,11 @@ public abstract class ForwardingTransport implements Transport {
     }
 
     @Override
+    public boolean hasSocketAddresses() {
+        return delegate.hasSocketAddresses();
+    }
+
+    @Override
     public Duration reconnectTime(String address) {
         return delegate.reconnectTime(address);
     }

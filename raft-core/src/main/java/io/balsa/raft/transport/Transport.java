@@ -49,6 +49,15 @@ public interface Transport extends AutoCloseable {
     default void checkAddress(String address) {}
 
     /**
+     * Whether each address is a {@code host:port} at which a single node listens. Nodes then refuse a new address that is a
+     * wildcard, or that another member has in any spelling. The default is false, for addresses that are opaque text. Called by any
+     * thread, also before {@link #bind}.
+     */
+    default boolean hasSocketAddresses() {
+        return false;
+    }
+
+    /**
      * The longest time that a running peer with the same settings may need to reach a server that has just started at
      * this address. It includes failing dials, the pauses between them, and cached name lookups. An empty self-managed
      * node listens for longer than this before it bootstraps, so that a node with data can object. Does no I/O and no

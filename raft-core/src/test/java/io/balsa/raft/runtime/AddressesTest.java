@@ -285,7 +285,7 @@ class AddressesTest {
     }
 
     @Test
-    @DisplayName("and reports an override that only drops https")
+    @DisplayName("and reports an override that only drops the https that the transport refuses")
     void overriddenScheme() {
         storeMembership("http://host:1", "https://host:2");
 

@@ -180,7 +180,7 @@ public final class TracedTransport implements Transport {
 
     @Override
     public void checkAddress(String address) {
-        if (address.startsWith("bad")) {
+        if (address.startsWith("bad") || address.startsWith("https:")) {
             throw new IllegalArgumentException("cannot dial " + address);
         }
     }

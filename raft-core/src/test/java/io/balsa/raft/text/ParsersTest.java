@@ -196,6 +196,40 @@ class ParsersTest {
                 .withMessageStartingWith("'" + text + "' is not an address");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "a:1, ' HTTP://A:01/ ', true",
+        "a:1, https://a:1, true",
+        "[::1]:1, [0:0:0:0:0:0:0:01]:1, true",
+        "[FE80::1%eth0]:1, [fe80:0::1%eth0]:1, true",
+        "[::ffff:10.0.0.1]:1, 10.0.0.001:1, true",
+        "bücher.example:1, xn--bcher-kva.example:1, true",
+        "a:1, a:2, false",
+        "a:1, a.:1, false",
+        "10.0.0.1:1, 10.0.0.100:1, false",
+        "[fe80::1%eth0]:1, [fe80::1%eth1]:1, false",
+        "localhost:1, 127.0.0.1:1, false",
+        "queue/a, queue/A, false"
+    })
+    void comparesAddresses(String one, String other, boolean same) {
+        assertThat(Endpoint.isSame(one, other)).isEqualTo(same);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0.0.0.0:1, true",
+        "0:1, true",
+        "http://[::]:1, true",
+        "[0:0::0]:1, true",
+        "[::ffff:0.0.0.0]:1, true",
+        "10.0.0.0:1, false",
+        "[::1]:1, false",
+        "0.example:1, false"
+    })
+    void recognisesWildcards(String text, boolean wildcard) {
+        assertThat(Endpoint.parse(text).isWildcard()).isEqualTo(wildcard);
+    }
+
     @Test
     void namesAHostThatAUriCannotHold() {
         assertThatIllegalArgumentException()

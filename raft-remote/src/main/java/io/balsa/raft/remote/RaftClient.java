@@ -279,7 +279,7 @@ public final class RaftClient implements AutoCloseable {
                 throw new IllegalStateException("a client needs the cluster's name and at least one seed");
             }
             List<URI> addresses = seeds.stream()
-                    .map(seed -> EndpointAddress.parse(seed, tls.isPresent() ? "https" : "http"))
+                    .map(seed -> EndpointAddress.parse(seed).toUri(tls.isPresent()))
                     .toList();
             for (URI address : addresses) {
                 if (tls.isPresent() && !address.getScheme().equals("https")) {

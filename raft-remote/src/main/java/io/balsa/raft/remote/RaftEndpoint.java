@@ -35,6 +35,7 @@ import io.balsa.raft.remote.server.WatchDispatcher;
 import io.balsa.raft.remote.server.WatchRoute;
 import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.door.Profile;
+import io.balsa.raft.text.Endpoint;
 import io.balsa.raft.transport.http.HttpTransport;
 import io.balsa.raft.transport.http.LinkStatus;
 import io.balsa.raft.transport.http.Tls;
@@ -154,7 +155,7 @@ public final class RaftEndpoint implements AutoCloseable {
         private final List<Route> extraRoutes = new ArrayList<>();
         private Optional<RaftHost> host = Optional.empty();
         private Optional<URI> listen = Optional.empty();
-        private Optional<String> advertised = Optional.empty();
+        private Optional<EndpointAddress> advertised = Optional.empty();
         private Optional<SSLContext> tls = Optional.empty();
         private Optional<GroupQueries> queries = Optional.empty();
         private Optional<Path> backupDirectory = Optional.empty();
@@ -179,21 +180,18 @@ public final class RaftEndpoint implements AutoCloseable {
 
         /** The {@code host:port} to bind. The default is a free port on 127.0.0.1. */
         public Builder listen(String address) {
-            if (address.contains("/")) {
-                throw new IllegalArgumentException("the listen address must be host:port, not '" + address + "'");
-            }
-            listen = Optional.of(EndpointAddress.parse(address, "http"));
+            listen = Optional.of(Endpoint.parse(address).toUri());
             return this;
         }
 
         /** The URL or {@code host:port} at which clients reach this endpoint. The default is the listen address. */
         public Builder advertise(String address) {
-            URI parsed = EndpointAddress.parse(address, "http");
-            if (parsed.getPort() == 0 || Set.of("0.0.0.0", "[::]").contains(parsed.getHost())) {
+            EndpointAddress parsed = EndpointAddress.parse(address);
+            if (parsed.server().isWildcard()) {
                 throw new IllegalArgumentException(
                         "clients cannot connect to the advertised address '" + address + "'");
             }
-            advertised = Optional.of(address);
+            advertised = Optional.of(parsed);
             return this;
         }
 
@@ -286,9 +284,13 @@ public final class RaftEndpoint implements AutoCloseable {
                 throw new IllegalArgumentException(
                         "listening on " + local.getAuthority() + " needs an advertised address that clients can reach");
             }
-            if (tls.isPresent() && advertised.orElse("").startsWith("http://")) {
+            Optional<URI> announced = advertised.map(given -> given.toAdvertisedUri(tls.isPresent()));
+            if (tls.isPresent() && announced.filter(uri -> !isHttps(uri)).isPresent()) {
                 throw new IllegalArgumentException(
-                        "an endpoint with TLS must advertise https, not " + advertised.orElseThrow());
+                        "an endpoint with TLS must advertise https, not " + announced.orElseThrow());
+            }
+            if (tls.isEmpty() && isHttps(local)) {
+                throw new IllegalArgumentException("listening on " + local + " needs TLS");
             }
             LiveApi live = new LiveApi(groups::node, addressBook());
             WatchDispatcher watches = new WatchDispatcher(groups, queries, limits);
@@ -300,8 +302,8 @@ public final class RaftEndpoint implements AutoCloseable {
             if (extraRoutes.stream().anyMatch(route -> route.handler() instanceof LeaderRedirect)) {
                 listener.acceptAmbiguousPaths();
             }
-            URI uri = EndpointAddress.parse(
-                    advertised.orElse(local.getHost() + ":" + listener.port()), tls.isPresent() ? "https" : "http");
+            URI uri = announced.orElseGet(() -> EndpointAddress.parse(local.getHost() + ":" + listener.port())
+                    .toUri(tls.isPresent()));
             return new RaftEndpoint(groups, uri, router, live, watches, Optional.of(listener));
         }
 
@@ -319,8 +321,12 @@ public final class RaftEndpoint implements AutoCloseable {
             LiveApi live = new LiveApi(groups::node, addressBook());
             WatchDispatcher watches = new WatchDispatcher(groups, queries, limits);
             Router router = new Router(routes(live, watches), effectiveAccess(), limits);
-            return new RaftEndpoint(
-                    groups, EndpointAddress.parse(advertised.get(), "http"), router, live, watches, Optional.empty());
+            URI uri = advertised.get().toAdvertisedUri(/* tls= */ false);
+            return new RaftEndpoint(groups, uri, router, live, watches, Optional.empty());
+        }
+
+        private static boolean isHttps(URI uri) {
+            return uri.getScheme().equals("https");
         }
 
         private AccessControl effectiveAccess() {
@@ -328,8 +334,7 @@ public final class RaftEndpoint implements AutoCloseable {
             AccessControl bound =
                     listen.map(URI::getHost).map(chosen::allowingHost).orElse(chosen);
             return advertised
-                    .map(address -> bound.allowingHost(
-                            EndpointAddress.parse(address, "http").getHost()))
+                    .map(address -> bound.allowingHost(address.server().toUri().getHost()))
                     .orElse(bound);
         }
 

@@ -5,6 +5,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.waiting.Waits;
+import io.balsa.raft.text.Endpoint;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -141,7 +142,7 @@ final class Mover {
             addedLearner = true;
             return did(() -> admin.addLearner(to, address));
         }
-        if (!learner.get().address().equals(address)) {
+        if (!Endpoint.isSame(learner.get().address(), address)) {
             return did(() -> admin.changeAddress(to, address));
         }
         int priority = leader.priorityOf(move.from().orElse(to));

@@ -9,6 +9,7 @@ import io.balsa.raft.remote.admin.HostClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.ServerUrls;
 import io.balsa.raft.remote.waiting.Waits;
+import io.balsa.raft.text.Endpoint;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -111,7 +112,7 @@ final class ReplaceHostCommand extends BulkCommand {
         }
         for (Replica group : groups) {
             for (Member member : group.members()) {
-                boolean same = member.address().equals(address);
+                boolean same = Endpoint.isSame(member.address(), address);
                 boolean vacated = member.id().value() == oldId && !running.contains(oldId);
                 if (member.id().value() == newId ? !same && group.hasVoter(newId) : same && !vacated) {
                     throw new CommandFailure("host " + member.id().value() + " has the address " + member.address()
@@ -124,7 +125,7 @@ final class ReplaceHostCommand extends BulkCommand {
     /** An attempt with a mistyped address leaves learners that can never catch up. */
     private void correctAddress(Replica group) {
         if (group.member(newId)
-                .filter(member -> !member.address().equals(address))
+                .filter(member -> !Endpoint.isSame(member.address(), address))
                 .isPresent()) {
             try {
                 options.client().group(group.group()).changeAddress(newId, address);

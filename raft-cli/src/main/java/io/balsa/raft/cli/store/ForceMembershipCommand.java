@@ -5,7 +5,6 @@ import io.balsa.raft.cli.common.Printer;
 import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.remote.admin.ServerUrls;
 import io.balsa.raft.storage.file.OfflineStore.ForcedMembership;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -77,7 +76,7 @@ public final class ForceMembershipCommand extends Subcommand {
 
     private Member survivor() {
         try {
-            return Member.of(id, ServerUrls.parsePeer(address).toString());
+            return SoleMember.of(id, address);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }

@@ -7,7 +7,6 @@ import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.remote.admin.ServerUrls;
 import io.balsa.raft.storage.StorageException;
 import java.nio.file.Files;
 import java.util.List;
@@ -38,7 +37,7 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
 
     @Override
     public Integer call() throws CommandFailure {
-        Member self = Member.of(id, ServerUrls.parsePeer(address).toString());
+        Member self = SoleMember.of(id, address);
         if (allGroups) {
             restoreAll(self);
         } else if (allowIncomplete) {

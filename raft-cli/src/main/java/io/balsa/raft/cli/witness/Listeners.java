@@ -83,7 +83,7 @@ final class Listeners {
                 .listen(http.authority())
                 .access(plaintext ? access.allowingPlaintext() : access);
         tls.ifPresent(endpoint::tls);
-        if (advertised != null || !address(http).isAnyLocalAddress()) {
+        if (advertised != null || !http.isWildcard()) {
             return advertised == null ? endpoint : endpoint.advertise(advertised);
         }
         // Clients cannot connect to a wildcard address, so they get the host that the peers use.
@@ -92,7 +92,7 @@ final class Listeners {
                 .map(member -> Endpoint.parse(member.address()))
                 .findAny()
                 .orElse(listen);
-        require(!address(own).isAnyLocalAddress(), "--http on " + http.host() + " needs --http-advertise");
+        require(!own.isWildcard(), "--http on " + http.host() + " needs --http-advertise");
         return endpoint.advertise(own.withPort(http.port()).authority());
     }
 

@@ -15,6 +15,7 @@ import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.text.DataPath;
 import io.balsa.raft.text.Lists;
+import io.balsa.raft.text.Numbers;
 import io.balsa.raft.transport.http.HttpTransport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,6 +45,12 @@ public final class WitnessCommand extends Subcommand {
             paramLabel = "1=http://HOST:PORT,2=...",
             description = "Initial members, including this witness; with --join, existing members, excluding it.")
     private String peers = "";
+
+    @Option(
+            names = "--priorities",
+            paramLabel = "1=N,2=...",
+            description = "The priorities that the other initial members declare.")
+    private @Nullable String priorities;
 
     @Option(
             names = "--address-override",
@@ -98,6 +105,9 @@ public final class WitnessCommand extends Subcommand {
         RaftNode.Builder node =
                 RaftNode.builder().cluster(cluster).id(id).witness().storage(FileStorage.on(new NioDisk(data)));
         members.forEach(member -> node.member(member.id().value(), member.address()));
+        if (priorities != null) {
+            Lists.parse(priorities).forEach(priority -> declare(priority, node));
+        }
         if (overrides != null) {
             members(overrides)
                     .forEach(member -> node.addressOverride(member.id().value(), member.address()));
@@ -109,6 +119,14 @@ public final class WitnessCommand extends Subcommand {
             node.explicitBootstrap();
         }
         return join ? node.join() : node;
+    }
+
+    private static void declare(String priority, RaftNode.Builder node) {
+        String[] parts = priority.split("=", 2);
+        if (parts.length != 2) {
+            throw new IllegalArgumentException("a priority must be ID=N, not '" + priority + "'");
+        }
+        node.priority(Numbers.parseLong(parts[0]), Numbers.parseInt(parts[1]));
     }
 
     private static List<Member> members(String text) {

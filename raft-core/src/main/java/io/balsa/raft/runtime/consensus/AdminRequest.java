@@ -7,6 +7,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Input;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** A membership change or leadership transfer, with the caller's future. */
@@ -27,6 +28,11 @@ public sealed interface AdminRequest {
 
         public static Change repeatable(MembershipChange change) {
             return new Change(inEffect -> change, true, new OwnedFuture<>());
+        }
+
+        /** The same request, with a last adjustment to the membership in effect. */
+        public Change adjusted(BiFunction<MembershipChange, Membership, MembershipChange> adjustment) {
+            return new Change(inEffect -> adjustment.apply(change.apply(inEffect), inEffect), repeatable, future);
         }
 
         /** Whether the change removes or demotes this voter. */

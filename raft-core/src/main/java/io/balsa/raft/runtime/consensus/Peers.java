@@ -7,11 +7,11 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.compact.SmallMap;
 import io.balsa.raft.core.PeerProgress;
 import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.runtime.health.Move;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.text.Endpoint;
 import io.balsa.raft.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;
@@ -203,7 +203,7 @@ public final class Peers {
      * it dials, so without a leader it dials them all.
      */
     private Set<NodeId> unneededPeers() {
-        boolean moved = own.isPresent() && !AddressReport.isSame(own.get().address(), advertised.orElse(""));
+        boolean moved = own.isPresent() && !Endpoint.isSame(own.get().address(), advertised.orElse(""));
         if (moved && leader.isEmpty()) {
             return Set.of();
         }

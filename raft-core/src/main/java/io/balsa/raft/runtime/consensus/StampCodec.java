@@ -54,14 +54,15 @@ public final class StampCodec {
         LogPosition last = positionIn(report);
         long historyId = report instanceof Report.GivenUp givenUp ? givenUp.historyId() : stamp.heardOf();
         long membersHash = report instanceof Report.EmptyMember empty ? empty.membersHash() : 0;
+        List<Long> fieldHashes = report instanceof Report.EmptyMember empty ? empty.fieldHashes() : List.of();
         boolean hasHistoryId = membersHash != 0 || historyId != 0;
         boolean hasPosition = hasHistoryId || !last.equals(LogPosition.ZERO);
         boolean hasCode = hasPosition || code != 0;
         boolean hasDetail = detail != 0 && !hasPosition;
         int length = HistoryCodec.sizeBytes(stamp.history()) + 1 + TAIL_BYTES;
         length += (hasCode ? 1 : 0) + (hasDetail ? 1 : 0) + (hasPosition ? POSITION_BYTES : 0);
-        // Only a sender whose history has no forks sets these two fields, so the stamp has space for them.
-        length += (hasHistoryId ? Long.BYTES : 0) + (membersHash == 0 ? 0 : Long.BYTES);
+        // Only a sender whose history has no forks sets these fields, so the stamp has space for them.
+        length += (hasHistoryId ? Long.BYTES : 0) + (membersHash == 0 ? 0 : (1 + fieldHashes.size()) * Long.BYTES);
         ByteBuffer out =
                 ByteBuffer.allocate(2 + length).put(MessageCodec.STAMPED).put((byte) length);
         HistoryCodec.write(stamp.history(), out);
@@ -83,6 +84,7 @@ public final class StampCodec {
         }
         if (membersHash != 0) {
             out.putLong(membersHash);
+            fieldHashes.forEach(out::putLong);
         }
         return out.flip();
     }
@@ -143,7 +145,9 @@ public final class StampCodec {
         }
         Report report = Report.NONE;
         if (membersHash != 0) {
-            report = new Report.EmptyMember(membersHash);
+            boolean hasFields = in.remaining() >= Report.EmptyMember.FIELDS * Long.BYTES;
+            report = new Report.EmptyMember(
+                    membersHash, hasFields ? List.of(in.getLong(), in.getLong(), in.getLong()) : List.of());
         } else if (!last.equals(LogPosition.ZERO)) {
             report = message instanceof LevelReply ? new Report.SeatConfirmation(last) : new Report.Vote(last);
         }

@@ -4,6 +4,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.text.Endpoint;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -55,7 +56,8 @@ public final class AddressReport {
             String given =
                     parts.initialMembership().member(stored.id()).orElse(stored).address();
             if (override != null) {
-                if (!isSame(override, stored.address())) {
+                if (!Endpoint.isSame(override, stored.address())
+                        || checks.addressProblem(stored).isPresent()) {
                     problems.add("node " + stored.id().value() + " is reached at the override " + override
                             + ", not at its stored address " + stored.address()
                             + "; change its address in the membership, then remove the override");
@@ -75,7 +77,7 @@ public final class AddressReport {
                         + ", but the membership lists it at " + stored.address()
                         + "; if it has moved, run 'readdress " + stored.id().value() + " " + given
                         + "' (changeAddress), and otherwise correct the configured address");
-            } else if (status.leader().isEmpty() && !isSame(given, stored.address())) {
+            } else if (status.leader().isEmpty() && !Endpoint.isSame(given, stored.address())) {
                 problems.add("the configured address " + given + " of node "
                         + stored.id().value()
                         + " is ignored in favor of the stored address " + stored.address()
@@ -83,17 +85,5 @@ public final class AddressReport {
             }
         }
         return problems;
-    }
-
-    /**
-     * The tools store {@code host:port} as {@code http://host:port}. An {@code https} address is a different one, because a
-     * transport without TLS refuses it.
-     */
-    public static boolean isSame(String one, String other) {
-        return one.equals(other) || withoutHttp(one).equals(withoutHttp(other));
-    }
-
-    private static String withoutHttp(String address) {
-        return address.startsWith("http://") ? address.substring("http://".length()) : address;
     }
 }

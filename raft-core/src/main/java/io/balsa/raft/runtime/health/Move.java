@@ -4,10 +4,10 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.text.Endpoint;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * A sole voter's restart at an address that its membership does not list. No peer dials a sole voter, so nothing else
@@ -18,10 +18,6 @@ import java.util.regex.Pattern;
  * @param mayBeAlias whether the configuration gives new host names to this node and to another member, as when a team renames its servers
  */
 public record Move(String from, String to, boolean mayBeAlias) {
-
-    private static final Pattern HOST = Pattern.compile("(?<=^|//)(\\[[^]]*]|[^:/]+)(?=:\\d|/|$)");
-
-    private static final Pattern LOOPBACK = Pattern.compile("(?i)(?<=^|//)(localhost|\\[::1])(?=[:/]|$)");
 
     /**
      * Finds the move of a node that is or was the sole voter at its stored address. A configured address that the node once had is no
@@ -59,26 +55,30 @@ public record Move(String from, String to, boolean mayBeAlias) {
 
     /** Whether the node's entry in a membership still has the old address. Any change of that address ends the move. */
     public boolean isMissingFrom(Member own) {
-        return AddressReport.isSame(own.address(), from);
+        return Endpoint.isSame(own.address(), from);
     }
 
     private static boolean lists(Membership membership, NodeId id, String address) {
         return membership
                 .member(id)
-                .filter(member -> AddressReport.isSame(oneLoopback(member.address()), oneLoopback(address)))
+                .filter(member -> oneLoopback(member.address()).equals(oneLoopback(address)))
                 .isPresent();
     }
 
     private static boolean differInHost(String one, String other) {
-        return !AddressReport.isSame(one, other) && AddressReport.isSame(anyHost(one), anyHost(other));
+        return !Endpoint.isSame(one, other) && portOf(one).equals(portOf(other));
     }
 
-    private static String anyHost(String address) {
-        return HOST.matcher(address).replaceFirst("host");
+    private static Optional<Integer> portOf(String address) {
+        return Endpoint.tryParse(address).map(Endpoint::port);
     }
 
     /** Other names are not resolved, because a lookup can block. */
     private static String oneLoopback(String address) {
-        return LOOPBACK.matcher(address).replaceFirst("127.0.0.1");
+        return portOf(address)
+                .filter(port ->
+                        Endpoint.isSame(address, "localhost:" + port) || Endpoint.isSame(address, "[::1]:" + port))
+                .map(port -> Endpoint.canonical("127.0.0.1:" + port))
+                .orElseGet(() -> Endpoint.canonical(address));
     }
 }

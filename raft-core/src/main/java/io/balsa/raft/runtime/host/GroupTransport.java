@@ -41,6 +41,11 @@ final class GroupTransport implements Transport {
     }
 
     @Override
+    public boolean hasSocketAddresses() {
+        return shared.transport.hasSocketAddresses();
+    }
+
+    @Override
     public Duration reconnectTime(String address) {
         return shared.transport.reconnectTime(address);
     }

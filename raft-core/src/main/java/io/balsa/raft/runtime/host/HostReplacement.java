@@ -7,6 +7,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.text.Endpoint;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -30,7 +31,7 @@ final class HostReplacement {
         Membership members = leader.status().membership();
         MembershipChange change = change(members);
         CompletableFuture<Membership> corrected = members.member(successor.id())
-                .filter(learner -> !learner.address().equals(successor.address()))
+                .filter(learner -> !Endpoint.isSame(learner.address(), successor.address()))
                 .filter(learner -> !hasVote(members, learner.id()))
                 .map(learner -> leader.membership()
                         .ensure(MembershipChange.begin().alter(learner.withAddress(successor.address()))))

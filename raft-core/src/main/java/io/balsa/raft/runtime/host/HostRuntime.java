@@ -25,6 +25,7 @@ import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Startup;
 import io.balsa.raft.runtime.door.Profile;
 import io.balsa.raft.runtime.health.HealthCheck;
+import io.balsa.raft.runtime.health.NewAddresses;
 import io.balsa.raft.runtime.request.WrappedCalls;
 import io.balsa.raft.transport.TransportException;
 import io.balsa.raft.version.Release;
@@ -304,6 +305,10 @@ public final class HostRuntime implements RaftHost {
                     + group);
         }
         initial.members().values().forEach(member -> checkAddress(member.address()));
+        List<String> problems = NewAddresses.of(parts.transport()).problems(initial.members().values());
+        if (bootstraps && !problems.isEmpty() && !groups().contains(group)) {
+            throw new IllegalArgumentException(String.join("; ", problems));
+        }
         return groups.add(group, initial, levels);
     }
 

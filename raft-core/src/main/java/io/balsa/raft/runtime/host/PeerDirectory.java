@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.host;
 
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.text.Endpoint;
 import io.balsa.raft.transport.Transport;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,6 +41,14 @@ final class PeerDirectory {
             if (counts.merge(address, change, Integer::sum) == 0) {
                 counts.remove(address);
             }
+        }
+
+        boolean has(String address) {
+            return all.containsKey(address) || all.keySet().stream().anyMatch(known -> Endpoint.isSame(known, address));
+        }
+
+        boolean disagree() {
+            return all.keySet().stream().anyMatch(known -> !Endpoint.isSame(known, all.firstKey()));
         }
 
         String choose() {
@@ -86,7 +95,7 @@ final class PeerDirectory {
     private synchronized void replace(Listing before, Listing after, List<Member> unreached) {
         for (Member member : unreached) {
             Addresses known = uses.get(member.id());
-            if (known != null && !known.all.containsKey(member.address())) {
+            if (known != null && !known.has(member.address())) {
                 known.correction = member.address();
             }
         }
@@ -166,7 +175,7 @@ final class PeerDirectory {
     /** Throws an {@link IllegalArgumentException} if the host's groups know this member only at other addresses. */
     synchronized void check(Member member) {
         Addresses addresses = uses.get(member.id());
-        if (addresses != null && !addresses.all.containsKey(member.address())) {
+        if (addresses != null && !addresses.has(member.address())) {
             throw new IllegalArgumentException("host " + member.id().value() + " has the address " + addresses.choose()
                     + " in other groups, not " + member.address());
         }
@@ -190,7 +199,7 @@ final class PeerDirectory {
     /** One sentence for each host with several addresses. */
     synchronized List<String> conflicts() {
         return uses.entrySet().stream()
-                .filter(host -> host.getValue().all.size() > 1)
+                .filter(host -> host.getValue().disagree())
                 .map(host -> "groups disagree about the address of host "
                         + host.getKey().value() + ": " + host.getValue().all.keySet())
                 .toList();

@@ -110,6 +110,7 @@ class ArgumentsTest {
                 "features --library 2 --cluster http://a:1      | 'features activate",
                 "force-membership --data DIR --id 1             | Missing required option: '--address",
                 "force-membership --data DIR --id 1 --address a --yes | 'a' is not an address",
+                "force-membership --data DIR --id 1 --address 0.0.0.0:1 --yes | is a wildcard",
                 "force-membership --data DIR --id 0 --address http://a:1 --yes | positive",
                 "force-membership --data DIR --id 1 --address http://a:1 | may lose acknowledged writes",
             })

@@ -1,28 +1,21 @@
 package io.balsa.raft.remote.admin;
 
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.remote.protocol.EndpointAddress;
 import io.balsa.raft.text.Endpoint;
 import io.balsa.raft.text.Lists;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Parses the addresses that operators type. Unless stated otherwise, a method throws IllegalArgumentException for an unusable one. */
 public final class ServerUrls {
-
-    /** The quantifiers are possessive, because a greedy group takes stack space for each path segment. */
-    private static final Pattern WITH_PATH = Pattern.compile("((?:\\w+://)?[^/]+)((?:/[\\w.~-]++)++)/?");
 
     private ServerUrls() {}
 
     /** Parses a server's client address, which may end in the path that its API is mounted at. */
     public static URI parse(String text) {
-        Matcher mounted = WITH_PATH.matcher(text.strip());
-        return mounted.matches()
-                ? URI.create(connectable(Endpoint.parseUrl(mounted.group(1))) + mounted.group(2))
-                : connectable(Endpoint.parseUrl(text));
+        return EndpointAddress.parse(text).toUri(/* tls= */ false);
     }
 
     /** Parses a list of {@linkplain #parse client addresses}. */
@@ -43,7 +36,7 @@ public final class ServerUrls {
 
     /** Parses an address of the HTTP transport, which needs an explicit port. */
     public static URI parsePeer(String text) {
-        return connectable(Endpoint.parse(text));
+        return parse(Endpoint.parse(text).toString());
     }
 
     /**
@@ -54,12 +47,5 @@ public final class ServerUrls {
         boolean http = cluster.members().values().stream()
                 .anyMatch(member -> member.address().matches("(?i)https?://.*"));
         return http ? parsePeer(text).toString() : text;
-    }
-
-    private static URI connectable(Endpoint address) {
-        if (address.port() == 0) {
-            throw new IllegalArgumentException("'" + address + "' is not an address to connect to: its port is 0");
-        }
-        return address.toUri();
     }
 }

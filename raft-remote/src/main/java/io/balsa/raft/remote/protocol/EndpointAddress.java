@@ -1,37 +1,53 @@
 package io.balsa.raft.remote.protocol;
 
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.text.Endpoint;
 import java.net.URI;
-import java.net.URISyntaxException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Parses endpoint addresses. */
-public final class EndpointAddress {
+/**
+ * The address at which clients reach a server: an {@link Endpoint}, and the path that the server's API is mounted at.
+ *
+ * @param path empty, or with a leading slash and no trailing one
+ * @param impliesPort whether the scheme stood for the port
+ */
+public record EndpointAddress(Endpoint server, String path, boolean impliesPort) {
 
-    private EndpointAddress() {}
+    private static final Pattern PARTS = Pattern.compile("(?s)(?<server>(?:\\w+://)?+[^/]*+)(?<path>[^?#]*?)/?");
 
-    /** Turns {@code host:port} or a URL into a URL without a trailing slash, or throws {@link IllegalArgumentException}. */
-    public static URI parse(String address, String defaultScheme) {
-        String text = address.strip();
-        boolean hasScheme = text.contains("://");
-        try {
-            URI uri = new URI((hasScheme ? text : defaultScheme + "://" + text).replaceFirst("/$", ""));
-            if (("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()))
-                    && uri.getHost() != null
-                    && uri.getPort() <= 65_535
-                    && (hasScheme || uri.getPort() >= 0)
-                    && uri.getUserInfo() == null
-                    && uri.getQuery() == null
-                    && uri.getFragment() == null
-                    && uri.toASCIIString().length() <= Member.MAX_ADDRESS_LENGTH) {
-                return uri;
-            }
-        } catch (URISyntaxException e) {
-            throw new IllegalArgumentException(complaint(address), e);
+    /** Parses {@code host:port} or a URL, or throws {@link IllegalArgumentException} if no client could connect to it. */
+    public static EndpointAddress parse(String text) {
+        Matcher parts = PARTS.matcher(text.strip());
+        if (text.length() > Member.MAX_ADDRESS_LENGTH || !parts.matches()) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not an address: expected host:port or http[s]://host[:port][/path]");
         }
-        throw new IllegalArgumentException(complaint(address));
+        String server = parts.group("server");
+        Endpoint parsed = Endpoint.parseUrl(server);
+        if (parsed.port() == 0) {
+            throw new IllegalArgumentException("'" + text + "' is not an address to connect to: its port is 0");
+        }
+        EndpointAddress address = new EndpointAddress(parsed, parts.group("path"), !server.matches(".*:\\d+"));
+        if (address.toUri(/* tls= */ true).toASCIIString().length() > Member.MAX_ADDRESS_LENGTH) {
+            throw new IllegalArgumentException("'" + text + "' is not an address: it is too long");
+        }
+        return address;
     }
 
-    private static String complaint(String address) {
-        return "'" + address + "' is not an endpoint address; expected host:port or http[s]://host[:port][/path]";
+    /**
+     * The URL with an explicit port, so that the spellings of one address give equal URLs.
+     *
+     * @param tls whether an address without a scheme means HTTPS
+     */
+    public URI toUri(boolean tls) {
+        boolean https = server.isHttps() || (tls && server.scheme() == Endpoint.Scheme.NONE);
+        return URI.create((https ? "https://" : "http://") + server.toUri().getRawAuthority() + path);
+    }
+
+    /** Like {@link #toUri}, but an implied port stays implied, as it is in the {@code Host} header of a request. */
+    public URI toAdvertisedUri(boolean tls) {
+        URI uri = toUri(tls);
+        return impliesPort ? URI.create(uri.getScheme() + "://" + uri.getHost() + path) : uri;
     }
 }

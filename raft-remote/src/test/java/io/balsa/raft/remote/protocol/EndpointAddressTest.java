@@ -14,16 +14,22 @@ class EndpointAddressTest {
     @CsvSource({
         "a:1/raft/, http://a:1/raft, http://a:1/raft",
         "https://a, https://a, https://a:443",
-        "a:01, http://a:01, http://a:1",
-        "a:0, http://a:0, refused",
-        "http://a:, http://a:, refused",
-        "a:1/x%20y, http://a:1/x%20y, refused",
-        "HTTP://a:1, refused, http://a:1",
-        "http://user@a:1, refused, http://a:1",
+        "https://[::1]/a/b, https://[::1]/a/b, https://[::1]:443/a/b",
+        "a:01, http://a:1, http://a:1",
+        "a:1/x%20y, http://a:1/x%20y, http://a:1/x%20y",
+        "HTTP://a:1, http://a:1, http://a:1",
+        "http://user@a:1, http://a:1, http://a:1",
+        "bücher.example:1, http://xn--bcher-kva.example:1, http://xn--bcher-kva.example:1",
+        "a:0, refused, refused",
+        "http://a:, refused, refused",
+        "a:1/x y, refused, refused",
+        "a:1/x?y, refused, refused",
+        "ftp://a:1, refused, refused",
         "a, refused, refused"
     })
-    void anEndpointAddressIsKeptAsWrittenAndAServerUrlIsNormalized(String text, String endpoint, String server) {
-        assertThat(outcome(() -> EndpointAddress.parse(text, "http"))).isEqualTo(endpoint);
+    void onlyAnAdvertisedAddressKeepsItsPortImplied(String text, String advertised, String server) {
+        assertThat(outcome(() -> EndpointAddress.parse(text).toAdvertisedUri(/* tls= */ false)))
+                .isEqualTo(advertised);
         assertThat(outcome(() -> ServerUrls.parse(text))).isEqualTo(server);
     }
 

@@ -63,7 +63,7 @@ final class TextTargets {
                         .roundTrip(TextTargets::printed),
                 setting("peer-address", text -> Address.ofPeer(text, true), "https://bücher.example.:1", "[::1]:1")
                         .checking((input, address) -> address.uri(true, "/")),
-                setting("client-address", text -> EndpointAddress.parse(text, "http"), "a:1", "https://[::1]/a/b/"),
+                setting("client-address", EndpointAddress::parse, "a:1", "https://[::1]/a/b/"),
                 setting("server-urls", ServerUrls::parseList, "a:1/a/b,https://user@b.example"),
                 setting("member", AdminJson::readMember, "1=a:1"),
                 Target.ofFile(

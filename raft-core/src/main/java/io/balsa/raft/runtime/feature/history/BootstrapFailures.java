@@ -4,16 +4,20 @@ import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.cluster.ChangeRefusal;
+import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.identity.History;
 import io.balsa.raft.identity.OperatorBootstrap;
 import io.balsa.raft.identity.Refusal;
+import io.balsa.raft.identity.Report;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.consensus.Stamp;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 
 /** Turns the refusal of an operator's bootstrap into the exception for that operator. */
 record BootstrapFailures(RaftCore core, OperatorBootstrap request, SortedMap<NodeId, Stamp> replies) {
@@ -58,13 +62,38 @@ record BootstrapFailures(RaftCore core, OperatorBootstrap request, SortedMap<Nod
                 lists.stream().skip(1).flatMap(List::stream).sorted().toList();
         List<String> own = core.membership().members().values().stream()
                 .limit(MAX_LISTED)
-                .map(member -> member.id().value() + "=" + member.address())
+                .map(this::describe)
                 .toList();
         return "the initial members of " + NodeLog.named(differing) + " differ from those of "
-                + NodeLog.named(lists.get(0))
-                + "; node " + core.self().value() + " lists " + own
-                + ". Restart the nodes with the same voters, learners"
-                + " and addresses; a node that reaches a member at another address needs an address override";
+                + NodeLog.named(lists.get(0)) + " in their " + differingFields()
+                + "; node " + core.self().value() + " lists " + own + ". Restart the nodes with the same list";
+    }
+
+    private String describe(Member member) {
+        return member.id().value() + "=" + member.address()
+                + (core.membership().isVoter(member.id()) ? "" : " as a learner")
+                + (member.priority() == 0 ? "" : " with priority " + member.priority());
+    }
+
+    private String differingFields() {
+        Report.EmptyMember own = Report.EmptyMember.of(core.membership());
+        Set<String> fields = new TreeSet<>();
+        for (Stamp reply : replies.values()) {
+            if (reply.report() instanceof Report.EmptyMember other && !own.agreesWith(other)) {
+                fields.add(own.differenceFrom(other)
+                        .map(BootstrapFailures::named)
+                        .orElse("ids, roles, priorities or addresses as written"));
+            }
+        }
+        return String.join(" and ", fields);
+    }
+
+    private static String named(Report.EmptyMember.Field field) {
+        return switch (field) {
+            case IDS_OR_ROLES -> "ids or roles";
+            case ADDRESSES -> "addresses (a node that reaches a member at another address needs an address override)";
+            case PRIORITIES -> "priorities ('balsa witness' takes them in --priorities)";
+        };
     }
 
     private static RaftException refused(ChangeRefusal reason, String cause) {

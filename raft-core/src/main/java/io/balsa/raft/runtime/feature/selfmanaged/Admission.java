@@ -10,7 +10,7 @@ import io.balsa.raft.message.Greeting;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.feature.history.GroupLog;
-import io.balsa.raft.runtime.health.AddressReport;
+import io.balsa.raft.runtime.health.NewAddresses;
 import io.balsa.raft.runtime.health.TransportChecks;
 import io.balsa.raft.storage.LogPosition;
 import java.util.List;
@@ -45,9 +45,10 @@ public final class Admission {
     /** Why the sender cannot join, as far as this node knows. The text is worded for the sender's health report. */
     public Optional<String> refusal(Greeting greeting) {
         Member sender = greeting.sender();
+        NewAddresses addresses = NewAddresses.of(parts.transport());
         for (Member member : core.membership().members().values()) {
             boolean sameId = member.id().equals(sender.id());
-            if (sameId != AddressReport.isSame(member.address(), sender.address())) {
+            if (addresses.contradicts(sender, member)) {
                 return Optional.of(
                         sameId
                                 ? "a member with its id is at " + member.address()

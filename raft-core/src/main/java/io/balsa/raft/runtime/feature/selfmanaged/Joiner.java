@@ -7,8 +7,8 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.GreetingReply;
-import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.text.Endpoint;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -121,7 +121,7 @@ public final class Joiner {
         return core.membership()
                 .member(core.self())
                 .map(Member::address)
-                .filter(stored -> !AddressReport.isSame(stored, ownAddress))
+                .filter(stored -> !Endpoint.isSame(stored, ownAddress))
                 .map(stored -> new Problem(
                         Kind.ADDRESS,
                         "this server is at " + ownAddress + ", but the membership lists it at " + stored

@@ -223,13 +223,31 @@ final class GroupFormatTest {
 
     @Test
     void anEmptyMembersReplyToASurveyEndsWithTheHashOfItsMembers() {
+        Report.EmptyMember report =
+                Report.EmptyMember.of(Membership.of(List.of(Member.of(1, "a")), List.of(Member.of(2, "b"))));
         Stamp stamp = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 10, 11, Readiness.READY)
-                .with(Report.EmptyMember.of(Membership.of(List.of(Member.of(1, "a")), List.of(Member.of(2, "b")))));
+                .with(report.asWritten());
 
         assertThat(HexFormat.of().formatHex(stamp.encode().array()))
                 .startsWith("534c")
                 .endsWith("0b" + "00" + "0000000000000000" + "00000000" + "0000000000000000" + "8f2f430c41c63a10");
         assertThat(Stamp.of(stamp.encode())).isEqualTo(stamp);
+        Stamp detailed = stamp.with(new Report.EmptyMember(report.membersHash(), List.of(1L, 2L, 3L)));
+        assertThat(HexFormat.of().formatHex(detailed.encode().array()))
+                .startsWith("5364")
+                .endsWith("8f2f430c41c63a10" + "0000000000000001" + "0000000000000002" + "0000000000000003");
+        assertThat(Stamp.of(detailed.encode())).isEqualTo(detailed);
+    }
+
+    @Test
+    void theListOfRelease8AgreesOnlyIfItIsSpelledAlike() {
+        Report.EmptyMember bare = Report.EmptyMember.of(Membership.ofVoters(List.of(Member.of(1, "a:1"))));
+        Report.EmptyMember url = Report.EmptyMember.of(Membership.ofVoters(List.of(Member.of(1, "http://a:1"))));
+
+        assertThat(bare.agreesWith(url)).isTrue();
+        assertThat(bare.agreesWith(bare.asWritten())).isTrue();
+        assertThat(bare.agreesWith(url.asWritten())).isFalse();
+        assertThat(bare.asWritten().agreesWith(url.asWritten())).isFalse();
     }
 
     @Test

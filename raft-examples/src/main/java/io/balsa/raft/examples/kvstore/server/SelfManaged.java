@@ -39,7 +39,7 @@ public record SelfManaged(URI address, MembershipPolicy policy) implements Start
     }
 
     private static URI unlistedAddress(long id, Peers peers, Endpoint own) {
-        if (own.port() == 0 || ServerSettings.isWildcard(own)) {
+        if (own.port() == 0 || own.isWildcard()) {
             throw new IllegalArgumentException("node " + id + " is not in --peers, and its peers cannot connect to "
                     + own + "; give a reachable host and port in --advertise");
         }
@@ -53,6 +53,6 @@ public record SelfManaged(URI address, MembershipPolicy policy) implements Start
     }
 
     private static boolean isSame(Endpoint one, URI other) {
-        return one.authority().equalsIgnoreCase(Endpoint.parse(other.toString()).authority());
+        return Endpoint.isSame(one.toString(), other.toString());
     }
 }

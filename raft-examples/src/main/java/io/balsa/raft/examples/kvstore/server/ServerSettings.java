@@ -3,8 +3,6 @@ package io.balsa.raft.examples.kvstore.server;
 import io.balsa.raft.event.EventLogConfig;
 import io.balsa.raft.examples.kvstore.http.ClientSecurity;
 import io.balsa.raft.text.Endpoint;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,7 +93,7 @@ public record ServerSettings(
             throw new IllegalArgumentException("a joining server must not be in its own peer list, which has "
                     + peers.addresses().keySet() + "; list only existing members");
         }
-        if (joins && isWildcard(ports.peers) && isWildcard(ports.clients)) {
+        if (joins && ports.peers.isWildcard() && ports.clients.isWildcard()) {
             throw new IllegalArgumentException("a joining server needs a reachable host in --listen or --http");
         }
     }
@@ -105,14 +103,9 @@ public record ServerSettings(
      * case the URL has the host that the peers use.
      */
     public URI clientAddress(int port) {
-        String host = isWildcard(ports.clients) ? hostAmongPeers() : ports.clients.host();
+        String host = ports.clients.isWildcard() ? hostAmongPeers() : ports.clients.host();
         Endpoint.Scheme scheme = ports.clientSecurity.usesTls() ? Endpoint.Scheme.HTTPS : Endpoint.Scheme.HTTP;
         return URI.create(new Endpoint(scheme, host, port).toString());
-    }
-
-    static boolean isWildcard(Endpoint address) {
-        InetAddress bound = new InetSocketAddress(address.host(), 0).getAddress();
-        return bound != null && bound.isAnyLocalAddress();
     }
 
     private String hostAmongPeers() {

@@ -5,6 +5,7 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.remote.http.Exchange;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Response;
+import io.balsa.raft.text.Endpoint;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +87,9 @@ public record ClusterIdentity(String name, String historyId, Map<Long, String> p
                 .filter(expected.peers::containsKey)
                 .sorted()
                 .toList();
-        return shared.isEmpty() || peers.entrySet().stream().anyMatch(expected.peers.entrySet()::contains)
+        boolean anySame = shared.stream()
+                .anyMatch(id -> Endpoint.isSame(peers.getOrDefault(id, ""), expected.peers.getOrDefault(id, "")));
+        return shared.isEmpty() || anySame
                 ? Optional.empty()
                 : Optional.of("belongs to another cluster: its members " + shared + " have other peer addresses");
     }

@@ -33,8 +33,8 @@ public record Address(String host, int port) {
             throw new IllegalArgumentException("'" + text + "' cannot be used: port 0 is only for listening");
         }
         try {
+            var unused = parsed.toUri(); // throws if no URI can hold the host
             Address address = of(parsed);
-            var unused = Endpoint.parse(address.toString()).toUri(); // throws if no URI can hold the host
             // A TLS server name has no trailing dot (RFC 6066, section 3), and the JDK's client does not remove it.
             return tls ? new Address(address.host.replaceFirst("\\.$", ""), address.port) : address;
         } catch (IllegalArgumentException e) {
