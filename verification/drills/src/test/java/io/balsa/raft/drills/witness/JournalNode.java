@@ -63,13 +63,14 @@ final class JournalNode {
         WITNESS
     }
 
-    /** What the full replicas run. All but {@link #DEFAULTS} take snapshots often, and have small segments. */
+    /** What the full replicas run. All but the last two take snapshots often, and have small segments. */
     enum State {
         PLAIN,
         TIMED,
         COMPRESSED,
         SQLITE,
-        DEFAULTS
+        DEFAULTS,
+        BACKLOG
     }
 
     /**
@@ -121,7 +122,7 @@ final class JournalNode {
         Path home = Files.createDirectories(Path.of(settings.directory()));
         RaftConfig.Builder config = RaftConfig.builder();
         FileStorage.Builder storage = FileStorage.builder(new SmallDisk(home.resolve("raft")));
-        if (settings.state() != State.DEFAULTS) {
+        if (settings.state() != State.DEFAULTS && settings.state() != State.BACKLOG) {
             SnapshotConfig.Builder snapshots = SnapshotConfig.builder().everyEntries(500);
             snapshots.trailingEntries(50).compress(settings.state() == State.COMPRESSED);
             config.snapshots(snapshots.build()).divergenceInterval(100).leaseReads(true);
@@ -136,7 +137,11 @@ final class JournalNode {
         if (settings.explicitBootstrap()) {
             builder.explicitBootstrap();
         }
-        journal = settings.state() == State.TIMED ? new Journal.Timed() : new Journal();
+        journal = switch (settings.state()) {
+            case TIMED -> new Journal.Timed();
+            case BACKLOG -> new Backlog();
+            default -> new Journal();
+        };
         fingerprints = install(builder, home);
         node = builder.build();
     }

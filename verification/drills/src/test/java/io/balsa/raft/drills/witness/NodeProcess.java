@@ -34,9 +34,9 @@ final class NodeProcess {
     private final ChildProcess process;
     private int requests;
 
-    NodeProcess(JournalNode.Settings settings, String classPath, Path logs) throws IOException {
+    NodeProcess(JournalNode.Settings settings, String classPath, int heapMebibytes, Path logs) throws IOException {
         this.settings = settings;
-        process = Launcher.java("-ea:io.balsa...", "-Xmx768m")
+        process = Launcher.java("-ea:io.balsa...", "-Xmx" + heapMebibytes + "m", "-XX:+ExitOnOutOfMemoryError")
                 .with("-Dlogback.configurationFile=logback.xml", "-Dkvstore.log.level=INFO")
                 .with("-cp", classPath, JournalNode.class.getName())
                 .with(JournalNode.JSON.writeValueAsString(settings))

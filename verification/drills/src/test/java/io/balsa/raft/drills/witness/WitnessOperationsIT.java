@@ -213,6 +213,41 @@ class WitnessOperationsIT extends WitnessedGroup {
                 .run(directory);
     }
 
+    @Test
+    @DisplayName("stores ten million unbatched commands in 64 MiB of heap, restarts, and feeds the returning replica")
+    void backlog() throws Exception {
+        long commands = 10_000_000;
+        state = State.BACKLOG;
+        witnessHeapMebibytes = 64;
+        boot();
+        int leader = leader();
+        int absent = other(leader);
+        kill(absent);
+        writes.write(100);
+        kill(leader, WITNESS);
+        Launcher.java("-Xmx64m")
+                .mainClass(Backlog.class, dataOf(WITNESS).resolve("raft").toString(), Long.toString(commands))
+                .start(directory)
+                .result(PATIENCE)
+                .succeeded();
+
+        start(WITNESS);
+        assertThat(report(WITNESS).lastIndex()).isGreaterThan(commands);
+        System.out.printf("MiB of the witness's heap: %d%n", node(WITNESS).number("heap-bytes") >> 20);
+        start(absent);
+        for (long step = commands / 10; step <= commands; step += commands / 10) {
+            long index = step;
+            awaitReport(absent, "stores entry " + index, report -> report.lastIndex() >= index);
+        }
+
+        assertThat(leader()).isEqualTo(absent);
+        awaitReport(absent, "applies the commands", report -> report.appliedIndex() > commands);
+        writes.write(100);
+        assertThat(askLeader("fingerprints").value(long[].class))
+                .containsExactly(commands + writes.acknowledged(), commands);
+        awaitReport(WITNESS, "applies the commands", report -> report.appliedIndex() > commands);
+    }
+
     /** The manual quotes what this test prints. The follower does all that an ordinary voter of low priority would. */
     @Test
     @DisplayName("needs much less heap and disk than a follower with a large state")

@@ -45,6 +45,7 @@ abstract class WitnessedGroup {
     static final int WITNESS = 3;
 
     private static final int MAX_NODES = 5;
+    private static final int HEAP_MEBIBYTES = 768;
 
     /** For how long something must not happen: several elections. */
     private static final Duration WATCH = Duration.ofSeconds(6);
@@ -72,6 +73,7 @@ abstract class WitnessedGroup {
     State state = State.PLAIN;
     boolean explicitBootstrap;
     long witnessDiskBytes = Long.MAX_VALUE;
+    int witnessHeapMebibytes = HEAP_MEBIBYTES;
     String fullClassPath = System.getProperty("java.class.path");
 
     private final Map<Integer, NodeProcess> running = new TreeMap<>();
@@ -115,7 +117,8 @@ abstract class WitnessedGroup {
         for (int id : ids) {
             JournalNode.Settings settings = settingsOf(id);
             String classPath = settings.role() == Role.FULL ? fullClassPath : System.getProperty("java.class.path");
-            assertThat(running.put(id, new NodeProcess(settings, classPath, directory)))
+            int heap = settings.role() == Role.FULL ? HEAP_MEBIBYTES : witnessHeapMebibytes;
+            assertThat(running.put(id, new NodeProcess(settings, classPath, heap, directory)))
                     .isNull();
         }
     }
