@@ -197,10 +197,10 @@ final class LivenessPhase {
         return run.plan().config().checkQuorum() && (run.plan().config().preVote() || !prioritiesMayDiffer);
     }
 
-    /** The first election needs every voter, so an operator replaces a corrupt disk. Returns whether there was one. */
+    /** The first election needs every voter, and no leader can repair one, so an operator replaces a corrupt disk. Returns whether there was one. */
     private boolean replaceCorruptDisksOfNewCluster() {
         List<SimulatedServer> corrupt = run.servers().stream()
-                .filter(server -> run.oracle().committed() == 0 && integrity.isCorrupted(server))
+                .filter(server -> run.oracle().committed() == 0 && integrity.hasUnrepairedLoss(server))
                 .toList();
         for (SimulatedServer server : corrupt) {
             supervisor.wipe(server, /* joins= */ false);
