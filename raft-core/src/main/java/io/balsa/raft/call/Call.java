@@ -38,7 +38,9 @@ public final class Call {
         CAPTURE,
         /** The writer of a captured snapshot. */
         WRITE,
-        RESTORE;
+        RESTORE,
+        /** The function of an index. */
+        INDEX_KEY;
 
         private boolean followsEntryRules() {
             return this == COMMAND || this == TIME || this == LEVEL_CHANGE || this == DEADLINE;
@@ -54,6 +56,9 @@ public final class Call {
 
     /** The call of a thread that has entered none. */
     public static final Call NONE = of(Kind.OTHER, ValueFormat.STABLE.withLevel(NO_LEVEL), NO_LEVEL);
+
+    /** It has no state and no level, because a restore must compute the same key as the write did. */
+    public static final Call INDEX_KEY = of(Kind.INDEX_KEY, NONE.format, NO_LEVEL);
 
     private static final Call[] VALIDATIONS = IntStream.rangeClosed(NO_LEVEL, LibraryFeature.LATEST_LEVEL)
             .mapToObj(level -> of(Kind.VALIDATION, ValueFormat.STABLE.withLevel(level), NO_LEVEL))

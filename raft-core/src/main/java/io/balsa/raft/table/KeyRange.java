@@ -28,6 +28,15 @@ public record KeyRange<K extends Comparable<? super K>>(
         return meets(bound.key, high, -1) ? new KeyRange<>(low, bound, descending) : this;
     }
 
+    /** The part of this range that a scan visits after this key, if there is one. */
+    public KeyRange<K> behind(@Nullable K key) {
+        if (key == null) {
+            return this;
+        }
+        Bound<K> bound = new Bound<>(key, /* inclusive= */ false);
+        return descending ? below(bound) : above(bound);
+    }
+
     public KeyRange<K> reversed() {
         return new KeyRange<>(low, high, !descending);
     }

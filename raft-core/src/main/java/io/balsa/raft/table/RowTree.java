@@ -20,6 +20,9 @@ public final class RowTree<K extends Comparable<? super K>, V> {
 
     static final int MIN_ENTRIES = TreeNode.WIDTH / 4;
 
+    /** Ascending keys, as in a restore, fill their nodes. Two entries move, so that every child has a sibling. */
+    private static final int KEPT_BY_LAST = TreeNode.WIDTH - 2;
+
     private TreeNode root;
     private long size;
     private long generation;
@@ -126,6 +129,27 @@ public final class RowTree<K extends Comparable<? super K>, V> {
         return previous;
     }
 
+    /** Adds a key that is greater than all others, without a comparison. */
+    public void append(K key, V value) {
+        TreeNode right = appendBelow(writableRoot(), key, value);
+        if (right != null) {
+            root = TreeNode.above(root, right);
+        }
+        size++;
+    }
+
+    private @Nullable TreeNode appendBelow(TreeNode node, K key, V value) {
+        if (node.isLeaf()) {
+            node.insert(node.size(), key, value);
+        } else {
+            TreeNode added = appendBelow(node.writableChild(node.size() - 1), key, value);
+            if (added != null) {
+                node.insert(node.size(), added.key(0), added);
+            }
+        }
+        return node.size() < TreeNode.WIDTH ? null : node.split(KEPT_BY_LAST);
+    }
+
     /** Like {@link #exchange}, with the place where this tree had the key, if any. The tree may have changed since. */
     @SuppressWarnings("unchecked") // put is the only source of a leaf's slots
     public @Nullable V exchange(K key, V value, @Nullable Place<K> place) {
@@ -159,16 +183,14 @@ public final class RowTree<K extends Comparable<? super K>, V> {
         if (node.size() < TreeNode.WIDTH) {
             return null;
         }
-        // Ascending keys, as in a restore, fill their nodes. Two entries move, so that every child has a sibling.
-        return node.split(isLast && at == TreeNode.WIDTH - 1 ? TreeNode.WIDTH - 2 : TreeNode.WIDTH / 2);
+        return node.split(isLast && at == TreeNode.WIDTH - 1 ? KEPT_BY_LAST : TreeNode.WIDTH / 2);
     }
 
     /** Returns whether the key was present. */
     public boolean remove(K key) {
-        if (get(key) == null) {
+        if (!removeBelow(writableRoot(), key)) {
             return false;
         }
-        removeBelow(writableRoot(), key);
         size--;
         if (!root.isLeaf() && root.size() == 1) {
             root = root.child(0);
@@ -176,17 +198,20 @@ public final class RowTree<K extends Comparable<? super K>, V> {
         return true;
     }
 
-    private void removeBelow(TreeNode node, K key) {
+    private boolean removeBelow(TreeNode node, K key) {
         int at = node.find(key);
         if (node.isLeaf()) {
-            node.delete(at);
-            return;
+            if (at >= 0) {
+                node.delete(at);
+            }
+            return at >= 0;
         }
         TreeNode child = node.writableChild(at);
-        removeBelow(child, key);
-        if (child.size() < MIN_ENTRIES) {
+        boolean isRemoved = removeBelow(child, key);
+        if (isRemoved && child.size() < MIN_ENTRIES) {
             node.rebalance(Math.max(0, at - 1));
         }
+        return isRemoved;
     }
 
     private TreeNode writableRoot() {

@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
  *
  * <p>In memory, a row is its encoded value and one more byte, which says whether the row is known to be restorable or incomplete. Snapshots therefore
  * decode each row only once. That byte is set without a lock, because a thread that misses it only checks again. The application's codec
- * never sees this array, so even one that passes arrays through cannot change a captured row.
+ * never sees this array, so even one that passes arrays through cannot change a captured row. In a table with indexes, {@link RowKeys} stand
+ * between the value and that byte.
  */
 record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys, Codec<V> values) {
 
@@ -72,7 +73,7 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
                 throw new IllegalArgumentException(loss);
             }
             Call.current().onLoss(loss);
-            row[valueLength(row)] = INCOMPLETE;
+            row[row.length - 1] = INCOMPLETE;
         }
         return row;
     }
@@ -89,15 +90,15 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
     }
 
     /** The row for a value from a snapshot. It is decoded now, so that a build that cannot read it stops at its first node. */
-    byte[] restoredRow(K key, byte[] encoded) {
+    byte[] restoredRow(K key, byte[] encoded, KeyFunctions<K, V> indexes, KeyFunctions.Writer writer) {
         byte[] row = unchecked(encoded);
         long ignored = Call.ignoredFields();
         V value = decode(key, encoded);
         if (Call.ignoredFields() != ignored) {
-            return withoutIgnoredFields(key, value);
+            return indexes.indexed(key, withoutIgnoredFields(key, value), writer);
         }
         row[encoded.length] = CHECKED;
-        return row;
+        return indexes.all().isEmpty() ? row : indexes.indexed(key, row, () -> value, writer);
     }
 
     /** Commands refuse the fields that a restore ignores, so the row gets the bytes that this build would have stored (ADR 180). */
@@ -115,13 +116,12 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
         return Arrays.copyOf(encoded, encoded.length + 1);
     }
 
-    /** The length of the encoded value, with which the row starts. */
-    static int valueLength(byte[] row) {
-        return row.length - 1;
+    private static boolean has(byte[] row, byte flag) {
+        return (row[row.length - 1] & flag) != 0;
     }
 
     static byte[] encodedValue(byte[] row) {
-        return Arrays.copyOf(row, valueLength(row));
+        return Arrays.copyOf(row, RowKeys.valueLength(row));
     }
 
     V value(K key, byte[] row) {
@@ -151,12 +151,22 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
 
     /** A stored key for the application, which could change it by accident: merely reading a {@code ByteBuffer} does. */
     K unshared(K key) {
-        boolean isImmutable =
-                key instanceof String || key instanceof Long || key instanceof Integer || key instanceof UUID;
+        boolean isImmutable = key instanceof String
+                || key instanceof Long
+                || key instanceof Integer
+                || key instanceof UUID
+                || key instanceof Key;
         return isImmutable ? key : copyIfPossible(key);
     }
 
+    boolean hasCompositeKeys() {
+        return Key.codec().equals(keys);
+    }
+
     private K copy(K key) {
+        if (key instanceof Key && hasCompositeKeys()) {
+            return key;
+        }
         K copy = key(encodedKey(key));
         if (copy.compareTo(key) != 0) {
             throw new IllegalArgumentException("it is decoded as " + shown(copy));
@@ -176,19 +186,19 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
     /** Throws {@link IllegalArgumentException} unless a restore can read this row, with all the data that was put. */
     void check(K key, byte[] row) {
         verify(key, row);
-        if (row[valueLength(row)] != CHECKED) { // a write would dirty every row of a snapshot
-            row[valueLength(row)] = CHECKED;
+        if (!has(row, CHECKED)) { // a write would dirty every row of a snapshot
+            row[row.length - 1] |= CHECKED;
         }
     }
 
     /** Like {@link #check}, but remembers nothing. */
     void verify(K key, byte[] row) {
-        if (row[valueLength(row)] == CHECKED) {
+        if (has(row, CHECKED)) {
             return;
         }
         var unused = exactCopy(key);
         value(key, row);
-        if (row[valueLength(row)] == INCOMPLETE) {
+        if (has(row, INCOMPLETE)) {
             throw new IllegalArgumentException(describe(key, LOSS));
         }
     }

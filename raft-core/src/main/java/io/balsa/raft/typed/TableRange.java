@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * immutable, holds no rows, and can be scanned many times.
  *
  * <pre>{@code
- * List<String> page = files.range().startingWith("photos/").above(lastKey).keys().limit(100).toList();
+ * Page<String, Long> page = files.range().startingWith("photos/").page(cursor, 100);
  * Optional<Map.Entry<Long, Order>> latest = orders.range().reversed().first();
  * }</pre>
  *
@@ -110,15 +110,42 @@ public final class TableRange<K extends Comparable<? super K>, V> implements Ite
 
     /** Begins a scan of the rows, as {@link #iterator} does. */
     public Stream<Map.Entry<K, V>> stream() {
-        return streamOf(iterator());
+        return streamOf(table, iterator());
     }
 
     /** Begins a scan of the keys, which decodes no value. */
     public Stream<K> keys() {
-        return streamOf(table.scanKeys(keys));
+        return streamOf(table, table.scanKeys(keys));
     }
 
-    private <T> Stream<T> streamOf(Iterator<T> scan) {
+    /**
+     * Up to {@code limit} rows behind a cursor. A cursor only narrows this range, so a client cannot leave the range with it.
+     *
+     * @param cursor from the previous page; null or empty for the first one
+     * @throws IllegalArgumentException if the limit is below 1, or the cursor is corrupt or belongs to another table, index or direction.
+     *     That fails a query, but stops the node in a command, so let {@code check} call {@link #checkCursor}
+     */
+    public Page<K, V> page(@Nullable String cursor, int limit) {
+        Paging<K> paging = paging(keys.descending());
+        IndexEntry<K> last = paging.parse(cursor);
+        return paging.page(
+                table.decoding(table.scan(keys.behind(last == null ? null : last.row())), row -> row),
+                cursor,
+                limit,
+                table::entry,
+                row -> new IndexEntry<>(IndexEntry.NO_KEY, row.getKey()));
+    }
+
+    /** Throws what {@link #page} would throw for this cursor. It reads no row, so a command's validator may call it. */
+    public void checkCursor(@Nullable String cursor) {
+        var unused = paging(keys.descending()).parse(cursor);
+    }
+
+    Paging<K> paging(boolean isReversed) {
+        return Paging.of(table.codec(), "table " + table.codec().table(), isReversed);
+    }
+
+    static <T> Stream<T> streamOf(StateTable<?, ?> table, Iterator<T> scan) {
         return StreamSupport.stream(
                 table.isInView() ? new Unsplit<>(scan) : Spliterators.spliteratorUnknownSize(scan, CHARACTERISTICS),
                 false);

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param isTrial whether they are written at a higher library level than their node's, so that a row's check proves nothing for later
  */
-record TableRows<K extends Comparable<? super K>, V>(RowCodec<K, V> codec, RowTree<K, byte[]> tree, boolean isTrial) {
+record TableRows<K extends Comparable<? super K>, V>(
+        RowCodec<K, V> codec, RowTree<K, byte[]> tree, KeyFunctions<K, V> indexes, boolean isTrial) {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateTable.class);
 
@@ -39,22 +40,26 @@ record TableRows<K extends Comparable<? super K>, V>(RowCodec<K, V> codec, RowTr
                 throw new IOException(fault, codec.isComparable(row.getKey()) ? new ValueLoss.Refusal(fault, e) : e);
             }
             writeBytes(out, codec.keys().encode(row.getKey()));
-            int length = RowCodec.valueLength(row.getValue());
+            int length = RowKeys.valueLength(row.getValue());
             out.writeInt(length);
             out.write(row.getValue(), 0, length);
         }
     }
 
-    /** Encodes each value again, because replicas may have stored it with different builds of the application. */
+    /**
+     * Encodes each value again, because replicas may have stored it with different builds of the application. Those may declare
+     * different indexes too, so each replica only checks that its own would be the same after a restart.
+     */
     void writeCompared(DataOutputStream out) throws IOException {
         out.writeLong(tree.size());
         for (Map.Entry<K, byte[]> row : tree.rows(null, Map::entry)) {
             writeBytes(out, codec.encodedKey(row.getKey()));
             writeBytes(out, codec.encodedAgain(row.getKey(), row.getValue()));
+            indexes.checkRepeatable(row.getKey(), row.getValue());
         }
     }
 
-    void restore(DataInputStream in) throws IOException {
+    void restore(DataInputStream in, KeyFunctions.Writer writer) throws IOException {
         long count = in.readLong();
         if (count <= 0 || tree.size() > 0) {
             throw new IOException("the snapshot is corrupt: table " + name() + " is empty or listed twice");
@@ -69,7 +74,7 @@ record TableRows<K extends Comparable<? super K>, V>(RowCodec<K, V> codec, RowTr
                     warnOfOrder(previous, key);
                 }
                 previous = key;
-                if (!tree.put(key, codec.restoredRow(key, readBytes(in)))) {
+                if (!tree.put(key, codec.restoredRow(key, readBytes(in), indexes, writer))) {
                     throw new IllegalArgumentException("this build reads two of its keys as " + RowCodec.shown(key));
                 }
             }

@@ -56,7 +56,7 @@ final class TableSnapshot {
     }
 
     /** Reads either form into the state and the tables, which must be empty. */
-    static void restore(InputStream stream, @Nullable State<?> state, Map<String, TableRows<?, ?>> tables)
+    static void restore(InputStream stream, @Nullable State<?> state, Map<String, StateTable<?, ?>.Refill> tables)
             throws IOException {
         DataInputStream in = new DataInputStream(new BufferedInputStream(stream));
         in.mark(MARKER.length);
@@ -95,11 +95,11 @@ final class TableSnapshot {
         return state;
     }
 
-    private static void restoreTables(DataInputStream in, Map<String, TableRows<?, ?>> tables) throws IOException {
+    private static void restoreTables(DataInputStream in, Map<String, StateTable<?, ?>.Refill> tables) throws IOException {
         int count = in.readInt();
         for (int left = count; left > 0; left--) {
             String name = in.readUTF();
-            TableRows<?, ?> table = tables.get(name);
+            StateTable<?, ?>.Refill table = tables.get(name);
             if (table == null) {
                 throw new IOException("the snapshot has rows of table " + name + ", but this build declares only "
                         + tables.keySet() + "; run a build that declares it");

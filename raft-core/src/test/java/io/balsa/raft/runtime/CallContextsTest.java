@@ -192,7 +192,7 @@ final class CallContextsTest {
             case CAPTURE -> "capture";
             case WRITE -> "write";
             case RESTORE -> "restore";
-            case QUERY, VALIDATION, OTHER -> "other";
+            case QUERY, VALIDATION, OTHER, INDEX_KEY -> "other";
         };
     }
 

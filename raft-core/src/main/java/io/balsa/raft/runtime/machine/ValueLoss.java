@@ -116,7 +116,7 @@ public final class ValueLoss {
     /** An operator can skip a command but no other entry, and a stored state must open. */
     private static boolean mayFail(Call.Kind kind) {
         return switch (kind) {
-            case OTHER, VALIDATION, QUERY, COMMAND, CAPTURE, WRITE -> true;
+            case OTHER, VALIDATION, INDEX_KEY, QUERY, COMMAND, CAPTURE, WRITE -> true;
             case TIME, LEVEL_CHANGE, DEADLINE, RESTORE -> false;
         };
     }

@@ -1,0 +1,111 @@
+package io.balsa.raft.typed;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Gives the rows of one table their keys in its indexes (ADR 266). Thread-safe once the state machine is constructed. */
+final class KeyFunctions<K extends Comparable<? super K>, V> {
+
+    /** Who writes a row, which decides what happens if a function throws. */
+    enum Writer {
+        /** It stores the row and logs the exception, because a build without the index stores the row too. */
+        NODE,
+        /** It throws. */
+        TRIAL,
+        /** It throws, and notes the types of the parts. */
+        TEST,
+        /** It only computes the keys of a stored row again. */
+        CHECK
+    }
+
+    private static final Key NO_KEY = new Key(IndexEntry.NO_KEY);
+
+    private final RowCodec<K, V> codec;
+    private final List<KeyFunction<K, V>> functions = new ArrayList<>(0);
+
+    KeyFunctions(RowCodec<K, V> codec) {
+        this.codec = codec;
+    }
+
+    KeyFunction<K, V> declare(
+            String name,
+            BiFunction<? super K, ? super V, ? extends @Nullable Collection<? extends @Nullable Key>> function) {
+        DeclaredTables.checkName("an index's", name);
+        KeyFunction<K, V> declared = new KeyFunction<K, V>(codec.table(), name, functions.size(), function);
+        if (functions.stream().anyMatch(other -> other.name().equals(name))) {
+            throw new IllegalStateException(declared.description() + " is already declared");
+        } else if (functions.size() == RowKeys.MAX_INDEXES) {
+            throw new IllegalStateException(
+                    "table " + codec.table() + " cannot have more than " + RowKeys.MAX_INDEXES + " indexes");
+        }
+        functions.add(declared);
+        return declared;
+    }
+
+    List<KeyFunction<K, V>> all() {
+        return functions;
+    }
+
+    /** The row with its keys. They come from a decoded copy, as in a restore, so a codec that changes the value does no harm. */
+    byte[] indexed(K key, byte[] row, Writer writer) {
+        return functions.isEmpty() ? row : indexed(key, row, () -> codec.value(key, row), writer);
+    }
+
+    /** @param value decodes the row, once for all functions */
+    @SuppressWarnings("CatchingUnchecked") // a function in another language can throw a checked exception
+    byte[] indexed(K key, byte[] row, Supplier<V> value, Writer writer) {
+        List<RowKeys.Found> found = new ArrayList<>(functions.size());
+        V decoded = null;
+        for (KeyFunction<K, V> function : functions) {
+            int start = found.size();
+            try {
+                decoded = decoded == null ? value.get() : decoded;
+                function.addKeys(codec.unshared(key), decoded, found);
+            } catch (Exception e) {
+                if (writer == Writer.TRIAL || writer == Writer.TEST) {
+                    throw function.refusal(key, e);
+                } else if (writer == Writer.NODE) {
+                    function.logOnce(key, e);
+                }
+                found.subList(start, found.size()).clear();
+                found.add(new RowKeys.Found(function.number(), NO_KEY));
+            }
+        }
+        if (writer == Writer.TEST) {
+            found.forEach(one -> functions.get(one.index()).noteTypes(one.key()));
+        }
+        return RowKeys.attach(row, found);
+    }
+
+    /** Throws {@link IllegalStateException} if a restart would give this row other keys than it has. */
+    void checkRepeatable(K key, byte[] row) {
+        if (functions.isEmpty()) {
+            return;
+        }
+        RowKeys stored = new RowKeys(row);
+        RowKeys again = new RowKeys(indexed(key, new byte[1], () -> codec.value(key, row), Writer.CHECK));
+        for (; stored.compareWith(again) == 0; stored.advance(), again.advance()) {
+            if (stored.isAtEnd()) {
+                return;
+            }
+        }
+        throw new IllegalStateException("the function of "
+                + functions.get(Math.min(stored.index(), again.index())).description() + " now gives row "
+                + RowCodec.shown(key) + " another key, so a restart would change the index; let it use only its arguments");
+    }
+
+    /** What a read of the index throws. It calls the function again, for the cause. */
+    @SuppressWarnings("CatchingUnchecked") // likewise
+    IllegalStateException unreadable(KeyFunction<K, V> function, K key, byte[] row) {
+        try {
+            function.addKeys(codec.unshared(key), codec.value(key, row), new ArrayList<>());
+            return new IllegalStateException(function.whyUnreadable(key));
+        } catch (Exception e) {
+            return new IllegalStateException(function.whyUnreadable(key), e);
+        }
+    }
+}
