@@ -36,6 +36,7 @@ nav:
       - guides/state-machine.md
       - guides/migrating.md
       - guides/tables.md
+      - guides/indexes.md
       - guides/json-codec.md
       - guides/protobuf.md
       - guides/log-time.md

@@ -3,10 +3,8 @@ package io.balsa.raft.examples.tutorial;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.Levels;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.examples.tutorial.FileSizes.BackFill;
 import io.balsa.raft.examples.tutorial.FileSizes.Change;
 import io.balsa.raft.examples.tutorial.FileSizes.Move;
 import io.balsa.raft.examples.tutorial.FileSizes.Store;
@@ -18,7 +16,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -26,11 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Runs the recipes of the tables guide on a cluster. */
 class FileSizesTest {
 
-    private static final Levels INDEXED = new Levels(Levels.LATEST_LIBRARY, 2);
-
     @RegisterExtension
-    final RaftCluster<FileSizes> cluster =
-            RaftCluster.of(3, FileSizes::new).customize(builder -> builder.applicationLevels(1, 2));
+    final RaftCluster<FileSizes> cluster = RaftCluster.of(3, FileSizes::new);
 
     private final TypedClient<Change, Boolean, String, Long> client = FileSizes.PROTOCOL.client(cluster);
 
@@ -45,6 +39,7 @@ class FileSizesTest {
         assertThat(cluster.<List<String>>inspect(
                         2, sizes -> sizes.files.range().keys().toList()))
                 .containsExactly("a/old/1", "a/old/2", "b/2");
+        assertThat(client.read("a/").join()).isEqualTo(2);
         RaftNode node = cluster.node(2);
         FileSizes sizes = cluster.inspect(2, same -> same);
         Executor executor = ForkJoinPool.commonPool();
@@ -54,36 +49,15 @@ class FileSizesTest {
     }
 
     @Test
-    void backFillMissesNoFileThatMovesMeanwhile() {
-        IntStream.range(0, 2_100)
-                .mapToObj(number -> client.propose(new Store(number % 7 + "/" + number + ".txt", 1)))
-                .toList()
-                .forEach(CompletableFuture::join);
-        client.propose(new Store("README", 1)).join();
-        cluster.node(cluster.leader()).features().activate(INDEXED).join();
-        int moves = 0;
-
-        while (!client.propose(new BackFill()).join()) {
-            client.propose(new Move(6 - moves + "/", "0/" + moves++ + "/")).join();
-            assertThat(client.read("txt").join()).isEqualTo(2_100);
-        }
-
-        assertThat(moves).isPositive();
-        assertThat(List.of(client.read("txt").join(), client.read("").join())).containsExactly(2_100L, 1L);
-    }
-
-    @Test
     @Tag("long")
-    void failedMovesAndTheBackFillPassTheSimulator() {
+    void failedMovesPassTheSimulator() {
         Simulation.of(FileSizes::new)
                 .commands(random -> FileSizes.PROTOCOL
                         .commands()
                         .encode(List.<Change>of(
                                         new Store(random.nextInt(4) + "/" + random.nextInt(5) + ".txt", 1),
-                                        new Move(random.nextInt(4) + "/", random.nextInt(4) + "/"),
-                                        new BackFill())
-                                .get(random.nextInt(3))))
-                .upgradeFrom(FileSizes::new, 1, 2)
+                                        new Move(random.nextInt(4) + "/", random.nextInt(4) + "/"))
+                                .get(random.nextInt(2))))
                 .seeds(1, 1)
                 .run()
                 .assertPassed();

@@ -39,7 +39,7 @@ class GuideExamplesTest {
     record Cancel(long id) implements Order {}
 
     @ParameterizedTest
-    @ValueSource(strings = {"json-codec", "log-time", "watches", "sharding"})
+    @ValueSource(strings = {"indexes", "json-codec", "log-time", "watches", "sharding"})
     void guideShowsOnlyCompiledCode(String guide) {
         assertThat(Page.read("guides/" + guide + ".md").code()).isNotEmpty().allMatch(compiled()::contains);
     }
@@ -51,7 +51,8 @@ class GuideExamplesTest {
 
     private static String compiled() {
         return Page.words(Page.source("test", "tutorial/GuideExamplesTest.java")
-                + Page.source("test", "tutorial/Reservations.java"));
+                + Page.source("test", "tutorial/Reservations.java")
+                + Page.source("test", "tutorial/Users.java"));
     }
 
     @Test

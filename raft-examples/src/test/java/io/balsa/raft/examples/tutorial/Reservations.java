@@ -2,29 +2,25 @@ package io.balsa.raft.examples.tutorial;
 
 import io.balsa.raft.jackson.JacksonCodec;
 import io.balsa.raft.typed.Codec;
+import io.balsa.raft.typed.Key;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.StateTable;
+import io.balsa.raft.typed.TableIndex;
 import io.balsa.raft.typed.TimedTypedStateMachine;
+import java.util.Map;
 
 /** A command reserves a seat for some time, and a query returns whether a seat is reserved. */
 final class Reservations extends TimedTypedStateMachine<Reservations.Reserve, Boolean, Integer, Boolean> {
 
     record Reserve(int seat, int millis) {}
 
-    record Due(long time, int seat) implements Comparable<Due> {
-        @Override
-        public int compareTo(Due other) {
-            return time != other.time ? Long.compare(time, other.time) : Integer.compare(seat, other.seat);
-        }
-    }
-
     static final Protocol<Reserve, Boolean, Integer, Boolean> PROTOCOL =
             JacksonCodec.protocol(Reserve.class, Boolean.class, Integer.class, Boolean.class);
 
     private final StateTable<Integer, Long> deadlines =
             declareTable("deadlines", JacksonCodec.canonical(Integer.class), Codec.int64());
-    private final StateTable<Due, String> byTime =
-            declareTable("by-time", JacksonCodec.canonical(Due.class), Codec.utf8());
+    private final TableIndex<Integer, Long> byDeadline =
+            deadlines.index("by-deadline", (seat, deadline) -> Key.of(deadline));
 
     Reservations() {
         super(PROTOCOL);
@@ -35,23 +31,18 @@ final class Reservations extends TimedTypedStateMachine<Reservations.Reserve, Bo
         if (deadlines.contains(reserve.seat())) {
             return false;
         }
-        long deadline = now() + reserve.millis();
-        deadlines.put(reserve.seat(), deadline);
-        byTime.put(new Due(deadline, reserve.seat()), "");
+        deadlines.put(reserve.seat(), now() + reserve.millis());
         return true;
     }
 
     @Override
     public long nextDeadline() {
-        return byTime.range().first().map(row -> row.getKey().time()).orElse(NO_DEADLINE);
+        return byDeadline.first().map(Map.Entry::getValue).orElse(NO_DEADLINE);
     }
 
     @Override
     protected void expire() {
-        byTime.range().keys().takeWhile(due -> due.time() <= now()).forEach(due -> {
-            byTime.remove(due);
-            deadlines.remove(due.seat());
-        });
+        byDeadline.atMost(now()).keys().limit(500).forEach(deadlines::remove);
     }
 
     @Override

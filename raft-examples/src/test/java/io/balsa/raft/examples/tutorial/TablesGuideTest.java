@@ -59,12 +59,10 @@ class TablesGuideTest {
     @Test
     void guideShowsOnlyCompiledCode() {
         String compiled = Page.words(Page.source("test", "tutorial/Orders.java")
-                + Page.source("test", "tutorial/Revenue.java")
                 + Page.source("test", "tutorial/Savings.java")
                 + Page.source("test", "tutorial/FileSizes.java")
                 + Page.source("test", "tutorial/FileSizesTest.java")
-                + Page.source("test", "tutorial/MigratingStock.java")
-                + Page.source("test", "tutorial/GradualStock.java"));
+                + Page.source("test", "tutorial/MigratingStock.java"));
 
         assertThat(Page.read("guides/tables.md").code()).isNotEmpty().allMatch(compiled::contains);
     }
@@ -126,7 +124,7 @@ class TablesGuideTest {
         assertThat(stock.rowsToMove()).isZero();
     }
 
-    private static <M extends StateMachine> M copy(StateMachine source, M target) throws IOException {
+    static <M extends StateMachine> M copy(StateMachine source, M target) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         source.snapshot().orElseThrow().writeTo(out);
         target.restore(new ByteArrayInputStream(out.toByteArray()));
