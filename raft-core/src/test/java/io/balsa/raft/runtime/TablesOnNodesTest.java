@@ -15,8 +15,10 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.typed.Codec;
+import io.balsa.raft.typed.Key;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.StateTable;
+import io.balsa.raft.typed.TableIndex;
 import io.balsa.raft.typed.TimedTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -114,6 +116,10 @@ class TablesOnNodesTest {
     }
 
     private final class Batching extends Machine implements BatchStateMachine {}
+
+    private final class Indexed extends Machine {
+        final TableIndex<String, Long> byShare = rows.index("by-share", (key, value) -> Key.of(100 / value));
+    }
 
     @AfterEach
     void close() {
@@ -576,6 +582,28 @@ class TablesOnNodesTest {
         start(6);
 
         assertThat(failureOf(activate(NEXT))).hasStackTraceContaining("cannot be compared with itself");
+    }
+
+    @Test
+    void aTrialSeesItsWritesInAnIndexAndRefusesARowWithoutAKey() {
+        List<String> seen = new ArrayList<>();
+        wantsTrial = true;
+        constructor = Indexed::new;
+        migration = machine -> {
+            machine.rows.remove("a");
+            machine.rows.put("c", 50L);
+            ((Indexed) machine).byShare.keys().forEach(seen::add);
+            machine.rows.put("d", 0L);
+        };
+        start(6);
+        List.of("a", "b").forEach(key -> propose(machine -> machine.rows.put(key, 1L)).join());
+
+        Throwable refusal = failureOf(activate(NEXT));
+
+        assertThat(refusal).hasStackTraceContaining("index by-share of table rows has no key for row d");
+        assertThat(seen).containsExactly("c", "b");
+        assertThat(machines.values())
+                .allSatisfy(machine -> assertThat(((Indexed) machine).byShare.keys()).containsExactly("a", "b"));
     }
 
     @Test

@@ -182,6 +182,26 @@ class RowTreeTest {
         assertThat(checkedLeaves(ascending(62_000))).hasSize(1_000);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 63, 64, 65, 3_906, 3_907, 3_908, 3_909, 10_000})
+    void appendedKeysFormAnOrdinaryTreeAndLeaveACaptureAlone(int keys) {
+        Pair pair = new Pair();
+        Pair half = pair.capture();
+        for (int key = 0; key < keys; key++) {
+            half = key == keys / 2 ? pair.capture() : half;
+            pair.tree.append(key, -key);
+            pair.model.put(key, -key);
+        }
+
+        pair.assertSame();
+        assertThat(checkedLeaves(pair.tree)).hasSameSizeAs(checkedLeaves(ascending(keys)));
+        for (int key = keys; key >= 0; key--) {
+            pair.assertSameAt(key);
+            pair.remove(key);
+        }
+        half.assertSame();
+    }
+
     @Test
     void queueThatLeavesSomeRowsBehindKeepsNoThinLeaves() {
         RowTree<Integer, Integer> tree = ascending(50_000);
