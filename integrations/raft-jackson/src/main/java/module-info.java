@@ -7,4 +7,7 @@ module io.balsa.raft.jackson {
     requires org.slf4j;
 
     exports io.balsa.raft.jackson;
+
+    opens io.balsa.raft.jackson to
+            tools.jackson.databind;
 }

@@ -221,6 +221,8 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
                 .annotationIntrospector(new SealedTypes())
                 .addModule(new KeyReaders())
                 .addModule(new EmptyReferences())
+                .addModule(CompositeKeys.module())
+                .addModule(new Pages())
                 .addModule(reading(new MissingPrimitives()))
                 .addModule(new SimpleModule(Losses.class.getName()).setSerializerModifier(new Losses()))
                 // By getters, a private field would be left out and a derived value could not be read back.

@@ -36,6 +36,8 @@ class TableModuleTest {
             class Shop extends TypedStateMachine<Long, Boolean, Long, Shop.Order> {
                 record Order(long id) {}
 
+                record Orders(Key key, Page<Long, Order> page) {}
+
                 final StateTable<Long, Order> orders = declareTable("orders", Codec.int64(), JacksonCodec.canonical(Order.class));
 
                 private final java.util.Set<Long> reserved = java.util.Set.of(0L);
@@ -59,6 +61,8 @@ class TableModuleTest {
                     first.snapshot().orElseThrow().writeTo(out);
                     second.restore(new ByteArrayInputStream(out.toByteArray()));
                     System.out.println(StateTable.class.getModule() + " restored " + second.read(7L));
+                    var pages = JacksonCodec.of(Orders.class);
+                    System.out.println(pages.decode(pages.encode(new Orders(Key.of("a"), second.orders.range().page("", 1)))));
                     new Counting();
                 }
             }
@@ -94,6 +98,7 @@ class TableModuleTest {
                 Launcher.java(path, "--module=shop/shop.Shop").run(folder);
 
         assertThat(result.both())
-                .contains("module io.balsa.raft restored Order[id=7]", "reset it: its field lastId changes.");
+                .contains("module io.balsa.raft restored Order[id=7]", "reset it: its field lastId changes.")
+                .contains("Orders[key=(a), page=Page[rows=[7=Order[id=7]]");
     }
 }
