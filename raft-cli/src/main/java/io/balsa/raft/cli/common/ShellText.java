@@ -13,6 +13,9 @@ public final class ShellText {
     private static final Pattern CONTROL =
             Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}]");
 
+    /** The output would turn an unpaired surrogate into a question mark. */
+    private static final Pattern ESCAPED_IN_JSON = Pattern.compile(CONTROL.pattern() + "|\\p{Cs}");
+
     private ShellText() {}
 
     /** Replaces control characters with backslash escapes. */
@@ -20,9 +23,10 @@ public final class ShellText {
         return CONTROL.matcher(text).replaceAll(match -> Matcher.quoteReplacement(escape(match.group())));
     }
 
-    /** Escapes the control characters that JSON allows in a string. The line keeps its meaning. */
+    /** Escapes the control characters and unpaired surrogates that JSON allows in a string. The line keeps its meaning. */
     public static String escapedJson(String line) {
-        return CONTROL.matcher(line)
+        return ESCAPED_IN_JSON
+                .matcher(line)
                 .replaceAll(match -> Matcher.quoteReplacement(
                         "\\u" + HexFormat.of().toHexDigits(match.group().charAt(0))));
     }

@@ -92,7 +92,7 @@ abstract class TableCommands extends Subcommand {
             description =
                     "Prints the rows of a table in a backup or a stored snapshot, as one JSON object on each line."
                             + " A key that is JSON is the field 'key', and any other 'keyText', 'keyInt64' or 'keyBase64'. Values"
-                            + " are named likewise.")
+                            + " are named likewise. A composite key also has 'keyParts'.")
     static final class Rows extends TableCommands {
 
         private static final String FORMS = ": auto (default), text, int64 or base64.";
@@ -124,6 +124,9 @@ abstract class TableCommands extends Subcommand {
         private void print(byte[] key, byte[] value) throws CommandFailure, TableReader.RowRefused {
             Map<String, Object> row = new LinkedHashMap<>();
             keys.put(row, "key", key);
+            if (keys == ByteForm.AUTO) {
+                KeyParts.of(key).ifPresent(parts -> row.put("keyParts", parts));
+            }
             values.put(row, "value", value);
             Printer out = out();
             out.printJson(row);

@@ -20,6 +20,7 @@ import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.typed.Codec;
+import io.balsa.raft.typed.Key;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.StateTable;
 import io.balsa.raft.typed.TypedStateMachine;
@@ -31,10 +32,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -59,6 +62,7 @@ class TableCommandsTest {
     private static final class Shop extends TypedStateMachine<Long, Long, Long, Long> {
         final StateTable<String, String> items = declareTable("items", Codec.utf8(), Codec.utf8());
         final StateTable<Long, byte[]> raw = declareTable("raw", Codec.int64(), Codec.of(same -> same, same -> same));
+        final StateTable<Key, String> parts = declareTable("parts", Key.codec(), Codec.utf8());
 
         Shop() {
             super(new Protocol<>(Codec.int64(), Codec.int64(), Codec.int64(), Codec.int64()));
@@ -133,6 +137,25 @@ class TableCommandsTest {
                         "{\"keyInt64\":\"7\",\"valueText\":\"\\\"unclosed\"}",
                         "{\"keyInt64\":\"8\",\"valueText\":\"[\\\"\\\\x\\\"]\"}",
                         "{\"keyInt64\":\"9\",\"value\":null}");
+    }
+
+    @Test
+    void printsThePartsOfACompositeKeyBesideItsBytes() throws IOException {
+        shop.parts.put(Key.of("a", 1), "1");
+        shop.parts.put(Key.of("b\u009b\ud800\ud83d\ude00", true, null, new UUID(0, 1), Instant.EPOCH, new byte[] {-1}), "2");
+        shop.raw.put(0x8080808080808080L, new byte[0]); // also the bytes of eight booleans
+        store(false, shop.snapshot().orElseThrow());
+
+        List<String> rows = run(0, "rows --table parts --data DIR/store");
+
+        assertThat(rows.get(0)).isEqualTo("{\"keyBase64\":\"oGEAmAE=\",\"keyParts\":[\"a\",1],\"value\":1}");
+        assertThat(rows.get(1))
+                .containsIgnoringCase("\"keyParts\":[\"b\\u009b\\ud800\ud83d\ude00\",true,null,"
+                        + "{\"uuid\":\"00000000-0000-0000-0000-000000000001\"},"
+                        + "{\"instant\":\"1970-01-01T00:00:00Z\"},{\"base64\":\"/w==\"}]");
+        assertThat(run(0, "rows --table raw --data DIR/store").get(0))
+                .startsWith("{\"keyInt64\":\"-9187201950435737472\",\"keyParts\":[false,");
+        assertThat(run(0, "rows --table raw --keys int64 --data DIR/store")).noneMatch(row -> row.contains("keyParts"));
     }
 
     @Test
