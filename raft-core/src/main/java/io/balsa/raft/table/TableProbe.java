@@ -1,6 +1,7 @@
 package io.balsa.raft.table;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,13 +15,22 @@ public final class TableProbe {
     @FunctionalInterface
     public interface Listener {
 
-        /** The rows are a live view of the keys and encoded values, in the order of the keys. */
+        /**
+         * The rows are a live view of the keys and encoded values, in the order of the keys. It throws {@link IllegalStateException} at a row
+         * for which the function of an index now gives another key.
+         */
         void declared(String name, Iterable<Map.Entry<Comparable<?>, byte[]>> rows);
 
         /** Whether another build may have stored the rows. The view then encodes each value again, as a comparison of replicas does. */
         default boolean mixesBuilds() {
             return false;
         }
+
+        /** Gets the keys that an index, which is named with its table, has for a row that is being written. */
+        default void indexed(String index, byte[] rowKey, Set<?> keys) {}
+
+        /** Called for each read of an index, on any thread. */
+        default void read(String index) {}
 
         /** Gets each encoded query that the state machine evaluates without a view, also one that a test passes to it directly. */
         default void queried(byte[] query) {}

@@ -70,6 +70,7 @@ record IndexedRows<K extends Comparable<? super K>, V>(@Override StateTable<K, V
     /** Leaving out a row without a key would make a corrected build replay the log differently. */
     private <T> T read(Function<TableTrees<K>, T> reader) {
         record Result<K, T>(Map.@Nullable Entry<K, byte[]> withoutKey, T value) {}
+        table.keyFunctions().onRead(function);
         Result<K, T> result = table.read(trees -> {
             K withoutKey = indexIn(trees).rowWithoutKey();
             return new Result<>(withoutKey == null ? null : trees.rows().row(withoutKey), reader.apply(trees));

@@ -1,10 +1,14 @@
 package io.balsa.raft.typed;
 
+import io.balsa.raft.table.TableProbe;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the rows of one table their keys in its indexes (ADR 266). Thread-safe once the state machine is constructed. */
@@ -26,6 +30,7 @@ final class KeyFunctions<K extends Comparable<? super K>, V> {
 
     private final RowCodec<K, V> codec;
     private final List<KeyFunction<K, V>> functions = new ArrayList<>(0);
+    private final TableProbe.@Nullable Listener testkit = TableProbe.listener();
 
     KeyFunctions(RowCodec<K, V> codec) {
         this.codec = codec;
@@ -76,9 +81,26 @@ final class KeyFunctions<K extends Comparable<? super K>, V> {
             }
         }
         if (writer == Writer.TEST) {
-            found.forEach(one -> functions.get(one.index()).noteTypes(one.key()));
+            functions.forEach(function -> noteInTest(function, key, found));
         }
         return RowKeys.attach(row, found);
+    }
+
+    private void noteInTest(KeyFunction<K, V> function, K key, List<RowKeys.Found> found) {
+        Set<Key> keys = found.stream()
+                .filter(one -> one.index() == function.number())
+                .map(RowKeys.Found::key)
+                .collect(Collectors.toCollection(TreeSet::new));
+        keys.forEach(function::noteTypes);
+        if (testkit != null) {
+            testkit.indexed(function.description(), codec.encodedKey(key), keys);
+        }
+    }
+
+    void onRead(KeyFunction<K, V> function) {
+        if (testkit != null) {
+            testkit.read(function.description());
+        }
     }
 
     /** Throws {@link IllegalStateException} if a restart would give this row other keys than it has. */

@@ -30,9 +30,12 @@ public record SimulationFailure(
 
     /** The failure categories. */
     public enum Kind {
-        /** State machines with the same history returned different results for a command, or different deadlines. */
+        /**
+         * State machines with the same history returned different results for a command, or different deadlines; or a new build has changed
+         * an index that commands or deadlines read.
+         */
         DIVERGENCE,
-        /** State machines returned the same results but hold different states. */
+        /** State machines returned the same results but hold different states, or an index's function gives a row another key than before. */
         STATE,
         /**
          * A restored state machine differs in results, state or next deadline from one that applied every command; or capturing,

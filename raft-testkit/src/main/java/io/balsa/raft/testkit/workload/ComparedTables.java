@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.table.TableProbe;
+import io.balsa.raft.testkit.SimulationFailure.Kind;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -8,9 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The tables that the state machines of a run have declared, as a part of their compared states. */
 final class ComparedTables implements TableProbe.Listener {
@@ -22,6 +25,7 @@ final class ComparedTables implements TableProbe.Listener {
     private final Map<String, Iterable<Map.Entry<Comparable<?>, byte[]>>> declared = new TreeMap<>();
     private final boolean mixesBuilds;
     private final SeenQueries queries;
+    private @Nullable IndexUses watching;
 
     ComparedTables(Application<?> application, SeenQueries queries) {
         this.queries = queries;
@@ -54,6 +58,30 @@ final class ComparedTables implements TableProbe.Listener {
         declared.put(declared.containsKey(name) ? name + "#" + declared.size() : name, rows);
     }
 
+    @Override
+    public void indexed(String index, byte[] rowKey, Set<?> keys) {
+        if (watching != null) {
+            watching.onWritten(index, rowKey, keys);
+        }
+    }
+
+    @Override
+    public void read(String index) {
+        if (watching != null) {
+            watching.onRead(index);
+        }
+    }
+
+    /** Notes what this code does with indexes. */
+    <T> T watch(IndexUses uses, Supplier<T> code) {
+        watching = uses;
+        try {
+            return code.get();
+        } finally {
+            watching = null;
+        }
+    }
+
     /** Combines the state that the test chose with a copy of this state machine's tables, if it declares any. */
     Optional<Object> addTo(Optional<Object> chosen, Object machine) {
         SortedMap<String, List<Row>> copies = new TreeMap<>();
@@ -67,7 +95,11 @@ final class ComparedTables implements TableProbe.Listener {
 
     private static List<Row> copyOf(Iterable<Map.Entry<Comparable<?>, byte[]>> rows) {
         List<Row> copy = new ArrayList<>();
-        rows.forEach(row -> copy.add(new Row(row.getKey(), row.getValue())));
+        try {
+            rows.forEach(row -> copy.add(new Row(row.getKey(), row.getValue())));
+        } catch (IllegalStateException e) {
+            throw UserFault.of(Kind.STATE, String.valueOf(e.getMessage())).withCause(e);
+        }
         return copy;
     }
 

@@ -81,6 +81,11 @@ final class MachineFactory<M extends StateMachine> {
         return reference.get() == machine;
     }
 
+    /** Notes what this code does with indexes. */
+    <T> T watch(IndexUses uses, Supplier<T> code) {
+        return tables.watch(uses, code);
+    }
+
     /** A state machine's tables and the state that the test chose. Empty if there is neither. */
     Optional<Object> stateOf(M machine, Position position) {
         return position.read(() -> tables.addTo(chosenStateOf(machine), machine));

@@ -1,9 +1,11 @@
 package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.TimedStateMachine;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Replays commands on several new state machines in lockstep, to find where they first disagree. */
@@ -54,22 +56,29 @@ final class Replay<M extends StateMachine> {
     }
 
     /**
-     * Finds the first entry to which the old and the new build reply differently. Each build runs twice, so that a state machine that is
-     * not deterministic is not mistaken for a changed one.
+     * Finds the first entry to which the old and the new build reply differently, or that shows a change of an index which both read. Each
+     * build runs twice, so that a state machine that is not deterministic is not mistaken for a changed one.
      */
     Optional<Difference> firstDifferenceOfBuilds(List<AppliedCommands.Entry> entries) {
         List<StateMachine> replicas = Stream.of(
                         Upgrade.OLD_BUILD, Upgrade.OLD_BUILD, Upgrade.NEW_BUILD, Upgrade.NEW_BUILD)
                 .map(build -> machines.instanceOf(build).machine())
                 .toList();
+        List<IndexUses> uses = Stream.generate(IndexUses::new).limit(replicas.size()).toList();
         for (AppliedCommands.Entry entry : entries) {
-            List<Reply> replies = replicas.stream().map(entry::replayOn).toList();
+            List<Reply> replies = IntStream.range(0, replicas.size())
+                    .mapToObj(i -> replayWatched(entry, replicas.get(i), uses.get(i)))
+                    .toList();
             Reply ofOld = replies.get(0);
             Reply ofNew = replies.get(2);
             if (!ofOld.equals(replies.get(1)) || !ofNew.equals(replies.get(3))) {
                 break;
             }
-            if (!ofOld.equals(ofNew)) {
+            boolean arePure = uses.get(0).wroteLike(uses.get(1)) && uses.get(2).wroteLike(uses.get(3));
+            Optional<String> changedIndex = arePure ? uses.get(2).changeFrom(uses.get(0)) : Optional.empty();
+            if (changedIndex.isPresent()) {
+                return Optional.of(new Difference(Optional.of(entry), /* onlyStatesDiffer= */ true, changedIndex.get()));
+            } else if (!ofOld.equals(ofNew)) {
                 return Optional.of(new Difference(
                         Optional.of(entry),
                         /* onlyStatesDiffer= */ false,
@@ -77,6 +86,22 @@ final class Replay<M extends StateMachine> {
             }
         }
         return Optional.empty();
+    }
+
+    private Reply replayWatched(AppliedCommands.Entry entry, StateMachine machine, IndexUses uses) {
+        uses.forgetWrites();
+        Reply reply = machines.watch(uses, () -> entry.replayOn(machine));
+        if (reply.isFailedCommand()) {
+            uses.forgetWrites();
+        }
+        if (reply.hasResult() && machine instanceof TimedStateMachine timed && timed.usesTime()) {
+            try {
+                var unused = machines.watch(uses, () -> entry.position().read(timed::nextDeadline));
+            } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError reportedByDeadlines) {
+                // Only its reads matter here.
+            }
+        }
+        return reply;
     }
 
     private Optional<Difference> compareResults(AppliedCommands.Entry entry, List<M> replicas) {
