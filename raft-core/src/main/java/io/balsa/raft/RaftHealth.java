@@ -102,7 +102,9 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
          */
         WITNESS,
         /** A codec has changed a value where it could not refuse it, as below library level 7. The node stays ready. */
-        LOSSY_VALUE
+        LOSSY_VALUE,
+        /** The function of a table's index has thrown for a stored row, so every read of that index throws. The node stays ready. */
+        UNREADABLE_INDEX
     }
 
     /**

@@ -45,6 +45,17 @@ record MetricNames(MetricVisitor visitor) {
                 "Where writes, or results without a majority, first differed, or 0",
                 (double) metrics.firstDifferingIndex());
         metrics.peers().forEach(this::visit);
+        metrics.tables().forEach(this::visit);
+    }
+
+    void visit(RaftMetrics.Table table) {
+        visitor.gauge("raft_table_rows", "Rows in the table", Map.of("table", table.name()), (double) table.rows());
+        table.indexRows()
+                .forEach((index, rows) -> visitor.gauge(
+                        "raft_table_index_rows",
+                        "Rows in the index, once for each of their keys",
+                        Map.of("table", table.name(), "index", index),
+                        (double) rows));
     }
 
     private void visit(RaftMetrics.Commands commands) {

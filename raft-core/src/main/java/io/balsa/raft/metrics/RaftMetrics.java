@@ -23,6 +23,7 @@ import java.util.TreeMap;
  * @param peers per-peer metrics; only a leader knows lag and round-trip time
  * @param firstDifferingIndex the first index at which replicas may have written different data, or returned different results with no
  *     majority agreeing; 0 if no such difference is reported
+ * @param tables the tables of a typed state machine, in the order of their names
  */
 public record RaftMetrics(
         Duration uptime,
@@ -34,7 +35,8 @@ public record RaftMetrics(
         Messages messages,
         Queues queues,
         List<Peer> peers,
-        long firstDifferingIndex) {
+        long firstDifferingIndex,
+        List<Table> tables) {
 
     /**
      * Command and entry metrics.
@@ -127,12 +129,57 @@ public record RaftMetrics(
      */
     public record Peer(NodeId id, OptionalLong lagEntries, Optional<Duration> roundTrip) {}
 
-    /** Copies the peer list. */
-    public RaftMetrics {
-        peers = List.copyOf(peers);
+    /**
+     * A table's current size, which can include the writes of a running command.
+     *
+     * @param indexRows the size of each index, by its name; a row counts once for each of its keys
+     */
+    public record Table(String name, long rows, Map<String, Long> indexRows) {
+
+        /** Copies and sorts the indexes. */
+        public Table {
+            indexRows = Collections.unmodifiableMap(new TreeMap<>(indexRows));
+        }
+
+        /** Passes this table's metrics to the visitor. */
+        public void accept(MetricVisitor visitor) {
+            new MetricNames(visitor).visit(this);
+        }
     }
 
-    /** The metrics of a node that reports no difference between replicas. */
+    /** Copies the lists. */
+    public RaftMetrics {
+        peers = List.copyOf(peers);
+        tables = List.copyOf(tables);
+    }
+
+    /** The metrics of a node without tables. */
+    public RaftMetrics(
+            Duration uptime,
+            Commands commands,
+            Reads reads,
+            Log log,
+            Elections elections,
+            Snapshots snapshots,
+            Messages messages,
+            Queues queues,
+            List<Peer> peers,
+            long firstDifferingIndex) {
+        this(
+                uptime,
+                commands,
+                reads,
+                log,
+                elections,
+                snapshots,
+                messages,
+                queues,
+                peers,
+                firstDifferingIndex,
+                List.of());
+    }
+
+    /** The metrics of a node without tables that reports no difference between replicas. */
     public RaftMetrics(
             Duration uptime,
             Commands commands,

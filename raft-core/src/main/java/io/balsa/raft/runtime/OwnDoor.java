@@ -11,6 +11,7 @@ import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.Patience;
 import io.balsa.raft.runtime.telemetry.StateMeter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -73,6 +74,11 @@ record OwnDoor(NodeRequests direct, NodeReports reports) implements NodeDoor {
     @Override
     public RaftMetrics.Queues queues() {
         return reports.queues();
+    }
+
+    @Override
+    public List<RaftMetrics.Table> tables() {
+        return reports.tables();
     }
 
     @Override

@@ -81,6 +81,7 @@ final class Sample implements MetricVisitor {
             try {
                 RaftNode node = host.group(group);
                 visitStateMachine(node, totals);
+                NodeDoor.of(node).tables().forEach(table -> table.accept(totals));
                 quarantined += isQuarantined(node) ? 1 : 0;
                 joining += isJoining(node) ? 1 : 0;
                 RaftMetrics.Queues queues = NodeDoor.of(node).queues();

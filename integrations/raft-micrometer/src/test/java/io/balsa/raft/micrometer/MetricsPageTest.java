@@ -1,5 +1,6 @@
 package io.balsa.raft.micrometer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,6 +13,11 @@ import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.micrometer.Sample.Series;
 import io.balsa.raft.storage.ForwardingStorage;
 import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.typed.Codec;
+import io.balsa.raft.typed.Key;
+import io.balsa.raft.typed.Protocol;
+import io.balsa.raft.typed.StateTable;
+import io.balsa.raft.typed.TypedStateMachine;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -20,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -72,6 +79,53 @@ class MetricsPageTest {
                 .toList();
 
         new GeneratedTable(PAGE, "## Coordination").assertRows(rows);
+    }
+
+    @Test
+    @DisplayName("lists every metric of a table, which a host adds up over its groups")
+    void listsTableMetrics() throws IOException {
+        RaftHost host = nodes.start(nodes.hostBuilder(8).stateMachines(group -> new Words()));
+        for (int group = 1; group <= 2; group++) {
+            host.create(group, List.of(Member.of(8, "eight"))).join();
+            host.group(group).awaitLeader().join();
+            host.group(group).propose("abc".getBytes(UTF_8)).join();
+        }
+
+        List<Sample> samples = List.of(new Sample(host, 0), new Sample(host.group(1)));
+
+        new GeneratedTable(PAGE, "## Tables")
+                .assertRows(rowsOf(samples.stream()).stream()
+                        .filter(row -> row.contains("_table_"))
+                        .toList());
+        assertThat(samples.stream().flatMap(sample -> sample.series().stream()
+                        .filter(series -> series.name().contains("_table_"))
+                        .map(series -> series.name() + new TreeMap<>(series.labels()) + sample.valueOr(series, -1))))
+                .containsExactlyInAnyOrder(
+                        "raft_table_rows{table=words}1.0",
+                        "raft_table_index_rows{index=by-letter, table=words}3.0",
+                        "raft_host_table_rows{table=words}2.0",
+                        "raft_host_table_index_rows{index=by-letter, table=words}6.0");
+    }
+
+    private static final class Words extends TypedStateMachine<String, String, String, String> {
+        private final StateTable<String, String> words = declareTable("words", Codec.utf8(), Codec.utf8());
+
+        Words() {
+            super(new Protocol<>(Codec.utf8(), Codec.utf8(), Codec.utf8(), Codec.utf8()));
+            var unused = words.multiIndex(
+                    "by-letter", (word, value) -> word.chars().mapToObj(Key::of).toList());
+        }
+
+        @Override
+        protected String execute(String word) {
+            words.put(word, "");
+            return "";
+        }
+
+        @Override
+        protected String read(String query) {
+            return "";
+        }
     }
 
     @Test

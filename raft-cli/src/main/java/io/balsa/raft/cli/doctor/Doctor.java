@@ -76,7 +76,9 @@ public final class Doctor {
         /** Every server works, but a witness must keep a growing log, or only one voter beside it has the state. */
         WITNESS(35),
         /** Every server works, but a codec has changed a value that it could not refuse. */
-        LOSSY_VALUE(36);
+        LOSSY_VALUE(36),
+        /** Every server works, but the function of an index has thrown for a stored row. */
+        UNREADABLE_INDEX(37);
 
         private final int exitCode;
 
@@ -422,6 +424,10 @@ public final class Doctor {
                                 + " 'verify', restore the cluster from one if they differ, or else run"
                                 + " 'accept-divergence'"
                                 + (hosts.isEmpty() ? "" : " with --group"))
+                .or(() -> ownProblem(
+                        "UNREADABLE_INDEX",
+                        Finding.UNREADABLE_INDEX,
+                        "that server's log has the exception; if it has just got a new build, roll it back"))
                 .or(() -> ownProblem("WITNESS", Finding.WITNESS, WitnessFindings.RUNBOOK))
                 .or(() -> ownProblem("LOSSY_VALUE", Finding.LOSSY_VALUE, "see docs/reference/json.md#checks"))
                 .or(this::overload)

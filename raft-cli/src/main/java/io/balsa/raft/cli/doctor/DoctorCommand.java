@@ -64,7 +64,8 @@ import tools.jackson.databind.JsonNode;
             "33:servers run with the setting that skips a command; 0 with --wait",
             "34:a leader has contradicted a server's committed entries",
             "35:a witness must keep a growing log, or only one voter has the state; 0 with --wait",
-            "36:a codec has changed a value that it could not refuse; 0 with --wait"
+            "36:a codec has changed a value that it could not refuse; 0 with --wait",
+            "37:the function of an index has thrown for a stored row"
         })
 public final class DoctorCommand extends Subcommand {
 

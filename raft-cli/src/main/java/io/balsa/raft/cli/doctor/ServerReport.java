@@ -34,8 +34,14 @@ record ServerReport(
         Optional<Host> host) {
 
     /** The problems that do not explain why a server is not ready, and that the doctor diagnoses last. */
-    static final Set<String> WHILE_SERVING =
-            Set.of("REPLICAS_DIFFER", "OVERLOADED", "VERSIONS_DIFFER", "COMMAND_SKIPPED", "LOSSY_VALUE", "WITNESS");
+    static final Set<String> WHILE_SERVING = Set.of(
+            "REPLICAS_DIFFER",
+            "UNREADABLE_INDEX",
+            "OVERLOADED",
+            "VERSIONS_DIFFER",
+            "COMMAND_SKIPPED",
+            "LOSSY_VALUE",
+            "WITNESS");
 
     private static final double NOTABLE_SECONDS = 0.1;
     private static final Pattern NOT_STARTED = Pattern.compile("(group [^:]*: )?the (node|host) was not started");

@@ -12,6 +12,7 @@ import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.Patience;
 import io.balsa.raft.runtime.telemetry.StateMeter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -108,6 +109,9 @@ public interface NodeDoor {
 
     /** The same as {@code metrics().firstDifferingIndex()}, and as cheap as {@link #queues}. */
     long firstDifferingIndex();
+
+    /** The same as {@code metrics().tables()}, and as cheap as {@link #queues}. */
+    List<RaftMetrics.Table> tables();
 
     Optional<Profile> profile();
 

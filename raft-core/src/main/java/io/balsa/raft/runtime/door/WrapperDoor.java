@@ -10,6 +10,7 @@ import io.balsa.raft.runtime.request.Patience;
 import io.balsa.raft.runtime.request.WrappedCalls;
 import io.balsa.raft.runtime.telemetry.StateMeter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -77,6 +78,11 @@ record WrapperDoor(RaftNode wrapper) implements NodeDoor {
     @Override
     public RaftMetrics.Queues queues() {
         return wrapper.metrics().queues();
+    }
+
+    @Override
+    public List<RaftMetrics.Table> tables() {
+        return wrapper.metrics().tables();
     }
 
     @Override

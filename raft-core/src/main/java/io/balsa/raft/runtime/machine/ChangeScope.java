@@ -51,6 +51,7 @@ public final class ChangeScope {
     private long keptWrites; // the hashes of the ended ones, until they are taken
 
     private volatile List<TypedState> tried = List.of();
+    private volatile KnownTables tables = new KnownTables();
 
     private ChangeScope(int libraryLevel) {
         format = ValueFormat.at(libraryLevel);
@@ -140,6 +141,7 @@ public final class ChangeScope {
 
     void beginRestore() {
         writes = Writes.OF_RESTORE;
+        tables = new KnownTables(); // a wrapper may restore into a new state machine
     }
 
     /** Ends the running command, if any. */
@@ -280,6 +282,11 @@ public final class ChangeScope {
             all.add(state);
             tried = List.copyOf(all);
         }
+    }
+
+    /** Each restore replaces this object. */
+    public KnownTables tables() {
+        return tables;
     }
 
     public ChangeThreads threads() {

@@ -1,8 +1,10 @@
 package io.balsa.raft.runtime.machine;
 
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.metrics.RaftMetrics;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The node's view of a typed state machine's tables and state. It is not an interface of the state machine, whose methods would then be
@@ -31,4 +33,10 @@ public abstract class TypedState {
     protected abstract void useCopyOfState();
 
     protected abstract void levelChanged(int from, int to);
+
+    /** Called by any thread. */
+    protected abstract Stream<RaftMetrics.Table> tableSizes();
+
+    /** Why each such index cannot be read. Called by any thread. */
+    protected abstract Stream<String> unreadableIndexes();
 }
