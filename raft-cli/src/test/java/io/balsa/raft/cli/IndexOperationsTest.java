@@ -118,7 +118,7 @@ class IndexOperationsTest {
         RaftNode corrected = startAlone(new Catalog(Build.INDEXED));
 
         assertThat(Catalog.PROTOCOL.client(corrected).read("").join()).endsWith(" false 1");
-        assertThat(corrected.metrics().tables()).containsExactly(new Table("prices", 4, Map.of("by-price", 1L)));
+        assertThat(corrected.metrics().state().tables()).containsExactly(new Table("prices", 4, Map.of("by-price", 1L)));
         assertThat(corrected.health().problems()).isEmpty();
     }
 
@@ -133,7 +133,7 @@ class IndexOperationsTest {
         CompletableFuture<?> running = node.propose("put 2 free".getBytes(UTF_8));
         try {
             await().atMost(PATIENCE).until(() -> node.health().has(Kind.UNREADABLE_INDEX));
-            assertThat(node.metrics().tables()).containsExactly(new Table("prices", 2, Map.of("by-price", 2L)));
+            assertThat(node.metrics().state().tables()).containsExactly(new Table("prices", 2, Map.of("by-price", 2L)));
             assertThat(running).isNotDone();
         } finally {
             wrapper.mayEnd.complete(true);
@@ -144,7 +144,7 @@ class IndexOperationsTest {
             System.gc();
             return replaced.refersTo(null);
         });
-        assertThat(node.metrics().tables()).isEmpty();
+        assertThat(node.metrics().state().tables()).isEmpty();
     }
 
     @Test
@@ -172,7 +172,7 @@ class IndexOperationsTest {
         });
         nodes.network.heal();
 
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(learner.metrics().tables())
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(learner.metrics().state().tables())
                 .containsExactly(new Table("prices", 1, Map.of("by-price", 1L))));
         assertThat(learner.health().has(Kind.UNREADABLE_INDEX)).isFalse();
         assertThat(wrapper.inner).isNotSameAs(replaced);

@@ -45,7 +45,7 @@ record MetricNames(MetricVisitor visitor) {
                 "Where writes, or results without a majority, first differed, or 0",
                 (double) metrics.firstDifferingIndex());
         metrics.peers().forEach(this::visit);
-        metrics.tables().forEach(this::visit);
+        metrics.state().tables().forEach(this::visit);
     }
 
     void visit(RaftMetrics.Table table) {

@@ -21,9 +21,7 @@ import java.util.TreeMap;
  * @param messages protocol message counts
  * @param queues current queue depths
  * @param peers per-peer metrics; only a leader knows lag and round-trip time
- * @param firstDifferingIndex the first index at which replicas may have written different data, or returned different results with no
- *     majority agreeing; 0 if no such difference is reported
- * @param tables the tables of a typed state machine, in the order of their names
+ * @param state the replicated state
  */
 public record RaftMetrics(
         Duration uptime,
@@ -35,8 +33,7 @@ public record RaftMetrics(
         Messages messages,
         Queues queues,
         List<Peer> peers,
-        long firstDifferingIndex,
-        List<Table> tables) {
+        State state) {
 
     /**
      * Command and entry metrics.
@@ -130,6 +127,21 @@ public record RaftMetrics(
     public record Peer(NodeId id, OptionalLong lagEntries, Optional<Duration> roundTrip) {}
 
     /**
+     * The replicated state.
+     *
+     * @param firstDifferingIndex the first index at which replicas may have written different data, or returned different results with no
+     *     majority agreeing; 0 if no such difference is reported
+     * @param tables the tables of a typed state machine, in the order of their names
+     */
+    public record State(long firstDifferingIndex, List<Table> tables) {
+
+        /** Copies the table list. */
+        public State {
+            tables = List.copyOf(tables);
+        }
+    }
+
+    /**
      * A table's current size, which can include the writes of a running command.
      *
      * @param indexRows the size of each index, by its name; a row counts once for each of its keys
@@ -147,10 +159,9 @@ public record RaftMetrics(
         }
     }
 
-    /** Copies the lists. */
+    /** Copies the peer list. */
     public RaftMetrics {
         peers = List.copyOf(peers);
-        tables = List.copyOf(tables);
     }
 
     /** The metrics of a node without tables. */
@@ -175,8 +186,7 @@ public record RaftMetrics(
                 messages,
                 queues,
                 peers,
-                firstDifferingIndex,
-                List.of());
+                new State(firstDifferingIndex, List.of()));
     }
 
     /** The metrics of a node without tables that reports no difference between replicas. */
@@ -191,6 +201,11 @@ public record RaftMetrics(
             Queues queues,
             List<Peer> peers) {
         this(uptime, commands, reads, log, elections, snapshots, messages, queues, peers, 0);
+    }
+
+    /** See {@link State#firstDifferingIndex}. */
+    public long firstDifferingIndex() {
+        return state.firstDifferingIndex();
     }
 
     /** Passes each metric to the visitor. */

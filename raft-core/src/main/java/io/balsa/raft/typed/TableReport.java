@@ -1,6 +1,6 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.metrics.RaftMetrics;
+import io.balsa.raft.runtime.machine.TypedState;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 /** What health and metrics say about one table. Any thread may ask. It waits for no command, so it can show the writes of a running one. */
 record TableReport<K extends Comparable<? super K>>(StateTable<K, ?> table) {
 
-    RaftMetrics.Table sizes() {
+    void reportTo(TypedState.Sizes sizes) {
         Map<String, Long> indexRows = new TreeMap<>();
         functions().forEach(function -> indexRows.put(function.name(), indexOf(function).size()));
-        return new RaftMetrics.Table(table.codec().table(), table.rows().size(), indexRows);
+        sizes.add(table.codec().table(), table.rows().size(), indexRows);
     }
 
     Stream<String> unreadableIndexes() {

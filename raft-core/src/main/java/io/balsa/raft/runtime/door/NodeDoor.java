@@ -110,7 +110,7 @@ public interface NodeDoor {
     /** The same as {@code metrics().firstDifferingIndex()}, and as cheap as {@link #queues}. */
     long firstDifferingIndex();
 
-    /** The same as {@code metrics().tables()}, and as cheap as {@link #queues}. */
+    /** The same as {@code metrics().state().tables()}, and as cheap as {@link #queues}. */
     List<RaftMetrics.Table> tables();
 
     Optional<Profile> profile();

@@ -82,7 +82,7 @@ record WrapperDoor(RaftNode wrapper) implements NodeDoor {
 
     @Override
     public List<RaftMetrics.Table> tables() {
-        return wrapper.metrics().tables();
+        return wrapper.metrics().state().tables();
     }
 
     @Override

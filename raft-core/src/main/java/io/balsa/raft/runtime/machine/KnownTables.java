@@ -18,7 +18,7 @@ public final class KnownTables {
     // Weak, because a wrapper may drop a state machine at any time.
     private final Set<TypedState> states = Collections.newSetFromMap(new WeakHashMap<>(1));
 
-    public synchronized void add(TypedState state) {
+    synchronized void add(TypedState state) {
         states.add(state);
     }
 
@@ -29,7 +29,9 @@ public final class KnownTables {
     /** In the order of their names. Behind a wrapper, tables of the same name count as one. */
     public List<RaftMetrics.Table> sizes() {
         Map<String, RaftMetrics.Table> byName = new TreeMap<>();
-        states().flatMap(TypedState::tableSizes).forEach(table -> byName.merge(table.name(), table, KnownTables::sum));
+        TypedState.Sizes sizes = (name, rows, indexRows) ->
+                byName.merge(name, new RaftMetrics.Table(name, rows, indexRows), KnownTables::sum);
+        states().forEach(state -> state.reportSizes(sizes));
         return List.copyOf(byName.values());
     }
 

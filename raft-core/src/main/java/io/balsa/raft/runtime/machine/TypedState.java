@@ -1,10 +1,11 @@
 package io.balsa.raft.runtime.machine;
 
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.metrics.RaftMetrics;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The node's view of a typed state machine's tables and state. It is not an interface of the state machine, whose methods would then be
@@ -12,7 +13,15 @@ import java.util.stream.Stream;
  */
 public abstract class TypedState {
 
+    /** Receives the size of each table, and those of its indexes by their names. */
+    @FunctionalInterface
+    public interface Sizes {
+        void add(String table, long rows, Map<String, Long> indexRows);
+    }
+
     private static volatile Function<StateMachine, Optional<TypedState>> finder = machine -> Optional.empty();
+
+    private @Nullable KnownTables listedIn; // used by the thread that may write
 
     protected TypedState() {}
 
@@ -29,13 +38,22 @@ public abstract class TypedState {
     /** From now on, only the changes of this scope may write the tables. */
     protected abstract void join(ChangeScope scope);
 
+    /** Makes the node report on these tables, until its next restore. */
+    protected final void listIn(ChangeScope scope) {
+        KnownTables known = scope.tables();
+        if (!known.equals(listedIn)) {
+            listedIn = known;
+            known.add(this);
+        }
+    }
+
     /** Replaces the declared state with a copy, in a change that is undone. */
     protected abstract void useCopyOfState();
 
     protected abstract void levelChanged(int from, int to);
 
     /** Called by any thread. */
-    protected abstract Stream<RaftMetrics.Table> tableSizes();
+    protected abstract void reportSizes(Sizes sizes);
 
     /** Why each such index cannot be read. Called by any thread. */
     protected abstract Stream<String> unreadableIndexes();

@@ -314,11 +314,7 @@ public final class Meter implements Probe, Durations.Listener {
     // --- reading; called by any thread ---
 
     public RaftMetrics read(
-            RaftStatus status,
-            List<MemberStatus> members,
-            RaftMetrics.Queues queues,
-            long firstDifferingIndex,
-            List<RaftMetrics.Table> tables) {
+            RaftStatus status, List<MemberStatus> members, RaftMetrics.Queues queues, RaftMetrics.State state) {
         long nowNanos = clock.nanoTime();
         RaftMetrics.Log log = readLog();
         return new RaftMetrics(
@@ -341,8 +337,7 @@ public final class Meter implements Probe, Durations.Listener {
                                 member.lag(),
                                 Optional.ofNullable(status.isLeader() ? roundTrips.get(member.id()) : null)))
                         .toList(),
-                firstDifferingIndex,
-                tables);
+                state);
     }
 
     /** The age of the oldest write that is not durable; 0 if there is none. */
