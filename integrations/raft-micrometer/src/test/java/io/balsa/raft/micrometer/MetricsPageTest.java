@@ -13,11 +13,6 @@ import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.micrometer.Sample.Series;
 import io.balsa.raft.storage.ForwardingStorage;
 import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.typed.Codec;
-import io.balsa.raft.typed.Key;
-import io.balsa.raft.typed.Protocol;
-import io.balsa.raft.typed.StateTable;
-import io.balsa.raft.typed.TypedStateMachine;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -105,27 +100,6 @@ class MetricsPageTest {
                         "raft_table_index_rows{index=by-letter, table=words}3.0",
                         "raft_host_table_rows{table=words}2.0",
                         "raft_host_table_index_rows{index=by-letter, table=words}6.0");
-    }
-
-    private static final class Words extends TypedStateMachine<String, String, String, String> {
-        private final StateTable<String, String> words = declareTable("words", Codec.utf8(), Codec.utf8());
-
-        Words() {
-            super(new Protocol<>(Codec.utf8(), Codec.utf8(), Codec.utf8(), Codec.utf8()));
-            var unused = words.multiIndex(
-                    "by-letter", (word, value) -> word.chars().mapToObj(Key::of).toList());
-        }
-
-        @Override
-        protected String execute(String word) {
-            words.put(word, "");
-            return "";
-        }
-
-        @Override
-        protected String read(String query) {
-            return "";
-        }
     }
 
     @Test

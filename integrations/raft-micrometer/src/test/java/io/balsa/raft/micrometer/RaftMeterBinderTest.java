@@ -172,7 +172,9 @@ class RaftMeterBinderTest {
         assertThat(named.remove("raft_coordinator_lost_leases_total")).isTrue();
 
         startCluster();
-        startCoordination();
+        RaftHost host = startCoordination();
+        host.create(3, List.of(Member.of(8, "eight"))).join();
+        new RaftMeterBinder(host.group(3), Tags.of("node", "words")).bindTo(registry);
         startWitness();
 
         assertThat(named).contains("raft_peer_lag_entries", "raft_waiting_command_bytes");
@@ -319,7 +321,8 @@ class RaftMeterBinderTest {
     }
 
     private RaftHost startCoordination() {
-        RaftHost host = nodes.start(nodes.hostBuilder(8).stateMachines(group -> new CoordinationStateMachine()));
+        RaftHost host = nodes.start(
+                nodes.hostBuilder(8).stateMachines(group -> group == 3 ? new Words() : new CoordinationStateMachine()));
         for (int group = 1; group <= 2; group++) {
             host.create(group, List.of(Member.of(8, "eight"))).join();
         }
