@@ -104,7 +104,7 @@ final class WitnessScenario {
             script.advance(script.run.plan().config().silenceThreshold().toNanos() + 2 * SECOND);
         } else {
             script.server(absent).hangDisk();
-            var unused = script.awaitLeader(1, 2).node().propose(new byte[] {'x'}); // a hung leader then steps down
+            require("L6", "the end of a hung leadership", () -> awaitStepDown(absent));
             write(present);
             witness.disk().capacity(witness.disk().usedBytes() + WitnessRun.HEADROOM_BYTES + 2 * WINDOW_BYTES);
             require("X8", "the refusal of a flood", () -> floodUntilRefused(present));
@@ -130,6 +130,20 @@ final class WitnessScenario {
         script.restart(absent);
         change(MembershipChange.begin().promote(NodeId.of(absent)), ALL);
         coverage.count(WitnessCounter.DEMOTIONS_WHEN_NEARLY_FULL);
+    }
+
+    /** A leader notices its hung disk only while a write waits, and the running duty cycle may still store the first command. */
+    private void awaitStepDown(int hung) {
+        script.await(
+                "the hung replica to follow",
+                () -> {
+                    boolean leads = script.server(hung).leads();
+                    if (leads) {
+                        var unused = script.get(hung).node().propose(new byte[] {'x'});
+                    }
+                    return !leads;
+                },
+                SECOND);
     }
 
     /** The hung replica still replies to heartbeats. The witness's disk shows whether the leader stops in time (X8). */
