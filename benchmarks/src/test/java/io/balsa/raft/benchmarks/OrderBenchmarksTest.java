@@ -46,6 +46,19 @@ final class OrderBenchmarksTest {
         assertThat(medians(result.path("restore"), "rows restored")).containsExactly(1000.0);
     }
 
+    @Test
+    @DisplayName("write and restore orders with no, hand-kept and declared indexes")
+    void indexes() {
+        Path json = dir.resolve("result.json");
+
+        assertThat(Benchmarks.commandLine().execute("indexes", "--rows=20000", "--rounds=1", "--json=" + json))
+                .isZero();
+
+        JsonNode report = JsonMapper.shared().readTree(json);
+        assertThat(medians(report, "CPU us/insert")).hasSize(3).allMatch(micros -> micros > 0);
+        assertThat(medians(report, "restore CPU s")).hasSize(3).allMatch(seconds -> seconds > 0);
+    }
+
     private JsonNode run(String command) {
         Path json = dir.resolve("result.json");
         List<String> arguments = new ArrayList<>(List.of((command + SMALL).split(" ", -1)));
