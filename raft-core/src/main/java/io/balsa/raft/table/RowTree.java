@@ -4,6 +4,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,9 +119,18 @@ public final class RowTree<K extends Comparable<? super K>, V> {
         return exchange(key, value) == null;
     }
 
+    /** Like {@link #put}. The function gets a new key and each neighbour in its leaf, and returns an equal key to store. */
+    public void put(K key, V value, BinaryOperator<K> beside) {
+        var unused = store(key, value, beside);
+    }
+
     /** Like {@link #put}, but returns the previous value, if any. */
     public @Nullable V exchange(K key, V value) {
-        TreeNode right = putBelow(writableRoot(), key, value, /* isLast= */ true);
+        return store(key, value, null);
+    }
+
+    private @Nullable V store(K key, V value, @Nullable BinaryOperator<K> beside) {
+        TreeNode right = putBelow(writableRoot(), key, value, beside, /* isLast= */ true);
         if (right != null) {
             root = TreeNode.above(root, right);
         }
@@ -164,10 +174,11 @@ public final class RowTree<K extends Comparable<? super K>, V> {
 
     /** Returns the node's new right sibling, if it was split. */
     @SuppressWarnings("unchecked") // put is the only source of a leaf's slots
-    private @Nullable TreeNode putBelow(TreeNode node, K key, V value, boolean isLast) {
+    private @Nullable TreeNode putBelow(
+            TreeNode node, K key, V value, @Nullable BinaryOperator<K> beside, boolean isLast) {
         int at = node.find(key);
         if (!node.isLeaf()) {
-            TreeNode added = putBelow(node.writableChild(at), key, value, isLast && at == node.size() - 1);
+            TreeNode added = putBelow(node.writableChild(at), key, value, beside, isLast && at == node.size() - 1);
             if (added != null) {
                 at++;
                 node.insert(at, added.key(0), added);
@@ -177,7 +188,11 @@ public final class RowTree<K extends Comparable<? super K>, V> {
             node.replace(at, value);
         } else {
             at = -at - 1;
-            node.insert(at, key, value);
+            K stored = key;
+            for (int near = Math.max(0, at - 1); beside != null && near <= at && near < node.size(); near++) {
+                stored = beside.apply(stored, (K) node.key(near));
+            }
+            node.insert(at, stored, value);
             size++;
         }
         if (node.size() < TreeNode.WIDTH) {

@@ -1,102 +1,154 @@
 package io.balsa.raft.typed;
 
+import io.balsa.raft.call.Call;
 import io.balsa.raft.table.RowTree;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Builds one index of restored rows. It sorts their keys by four bytes at a time, as numbers, because comparing objects misses the cache.
- * The sort is stable, so ties keep the order of their rows.
+ * Builds one index of restored rows. Comparing objects would miss the cache several times for each comparison, so it copies the keys into one
+ * array, and sorts them by four bytes at a time, as numbers. The sort is stable, so ties keep the order of their rows.
  */
 final class IndexBuilder<K extends Comparable<? super K>> {
 
-    /** The keys between two places of the order, whose first bytes are equal. */
-    private record Run(int from, int to, int equalBytes) {}
+    private static final int STEPS_PER_REPORT = 1 << 14;
 
-    // The keys, in the order of their rows. Each is a part of its row.
-    private final List<K> owners = new ArrayList<>();
-    private final List<byte[]> rows = new ArrayList<>();
-    private long[] spans = new long[16]; // where a key begins, and its length
+    // A key's place in the array begins with these, and its bytes follow.
+    private static final int OWNER = 0;
+    private static final int RANK = 1;
+    private static final int LENGTH = 2;
+    private static final int HEADER = 3;
 
+    /** The keys between two positions of the order, whose first words are equal. */
+    private record Run(int from, int to, int equalWords) {}
+
+    private final K[] owners; // not a list, whose cast would read each key from memory
     private final RowTree<IndexEntry<K>, Boolean> entries = new RowTree<>();
+    private int[] words = new int[0];
+    private int usedWords;
+    private int keyCount;
+    private int steps;
 
-    private IndexBuilder() {}
+    @SuppressWarnings("unchecked") // the array never leaves this class
+    private IndexBuilder(long rows) {
+        owners = (K[]) new Comparable<?>[Math.toIntExact(rows)];
+    }
 
     static <K extends Comparable<? super K>> IndexTree<K> build(RowTree<K, byte[]> table, int index) {
-        IndexBuilder<K> builder = new IndexBuilder<>();
+        IndexBuilder<K> builder = new IndexBuilder<>(table.size());
+        int owner = 0;
         for (Map.Entry<K, byte[]> row : table.rows(null, Map::entry)) {
+            builder.owners[owner] = row.getKey();
             for (RowKeys keys = new RowKeys(row.getValue()); keys.index() <= index; keys.advance()) {
                 if (keys.index() == index) {
-                    builder.add(row, keys);
+                    builder.add(owner, row.getValue(), keys.from(), keys.to() - keys.from());
                 }
             }
+            owner++;
         }
         builder.sort();
         return new IndexTree<>(builder.entries);
     }
 
-    private void add(Map.Entry<K, byte[]> row, RowKeys key) {
-        if (rows.size() == spans.length) {
-            spans = Arrays.copyOf(spans, 2 * spans.length);
+    private void add(int owner, byte[] row, int from, int length) {
+        int place = usedWords;
+        usedWords = Math.addExact(place, wordsFor(length));
+        if (usedWords > words.length) {
+            words = Arrays.copyOf(words, Math.max(usedWords, usedWords + usedWords / 2));
         }
-        spans[rows.size()] = (long) key.from() << Integer.SIZE | (key.to() - key.from());
-        owners.add(row.getKey());
-        rows.add(row.getValue());
+        words[place + OWNER] = owner;
+        words[place + RANK] = Float.floatToRawIntBits(IndexEntry.rankOf(owners[owner]));
+        words[place + LENGTH] = length;
+        for (int at = 0; at < length; at++) {
+            words[place + HEADER + (at >> 2)] |= (row[from + at] & 0xff) << shiftOf(at);
+        }
+        keyCount++;
+        step();
+    }
+
+    private static int wordsFor(int length) {
+        return HEADER + (length + Integer.BYTES - 1) / Integer.BYTES;
+    }
+
+    private static int shiftOf(int byteOfKey) {
+        return Byte.SIZE * (~byteOfKey & 3);
     }
 
     private void sort() {
-        long[] order = new long[rows.size()]; // four bytes of a key, and its position in the lists
-        Arrays.setAll(order, position -> position);
+        long[] order = new long[keyCount]; // a word of a key, and the key's place
+        for (int at = 0, place = 0; at < order.length; at++, place += wordsFor(words[place + LENGTH])) {
+            order[at] = place;
+        }
         Deque<Run> runs = new ArrayDeque<>(order.length == 0 ? List.of() : List.of(new Run(0, order.length, 0)));
         while (!runs.isEmpty()) {
             Run run = runs.pop();
-            // No part starts with a zero, so only an equal key matches the zeros behind a key's end.
-            if (run.to - run.from == 1 || (int) spans[(int) order[run.from]] < run.equalBytes) {
-                appendEqualKeys(order, run);
+            if (hasEqualKeys(order, run)) {
+                append(order, run);
             } else {
                 split(order, run, runs);
             }
         }
     }
 
-    /** Sorts a run by its next bytes, and pushes its parts so that the first is on top. */
+    private boolean hasEqualKeys(long[] order, Run run) {
+        int first = (int) order[run.from];
+        for (int at = run.from + 1; at < run.to; at++) {
+            int other = (int) order[at];
+            if (!Arrays.equals(words, first + LENGTH, endOf(first), words, other + LENGTH, endOf(other))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private int endOf(int place) {
+        return place + wordsFor(words[place + LENGTH]);
+    }
+
+    /**
+     * Sorts a run by its next word, and pushes its parts so that the first is on top. Zeros stand behind a key's end. No part starts with a
+     * zero, so different keys differ in some word.
+     */
     private void split(long[] order, Run run, Deque<Run> runs) {
         for (int at = run.from; at < run.to; at++) {
-            int position = (int) order[at];
-            order[at] = (long) (fourBytes(position, run.equalBytes) ^ Integer.MIN_VALUE) << Integer.SIZE | position;
+            int place = (int) order[at];
+            int next = place + HEADER + run.equalWords;
+            int word = next < endOf(place) ? words[next] : 0;
+            order[at] = (long) (word ^ Integer.MIN_VALUE) << Integer.SIZE | place;
+            step();
         }
         Arrays.sort(order, run.from, run.to);
         int end = run.to;
         for (int at = end - 1; at >= run.from; at--) {
             if (at == run.from || order[at - 1] >> Integer.SIZE != order[at] >> Integer.SIZE) {
-                runs.push(new Run(at, end, run.equalBytes + Integer.BYTES));
+                runs.push(new Run(at, end, run.equalWords + 1));
                 end = at;
             }
         }
     }
 
-    private int fourBytes(int position, int offset) {
-        byte[] row = rows.get(position);
-        int from = (int) (spans[position] >> Integer.SIZE);
-        int length = (int) spans[position];
-        int number = 0;
-        for (int at = offset; at < offset + Integer.BYTES; at++) {
-            number = number << Byte.SIZE | (at < length ? row[from + at] & 0xff : 0);
+    /** The entries share one array. */
+    private void append(long[] order, Run run) {
+        int first = (int) order[run.from];
+        byte[] bytes = new byte[words[first + LENGTH]];
+        for (int at = 0; at < bytes.length; at++) {
+            bytes[at] = (byte) (words[first + HEADER + (at >> 2)] >> shiftOf(at));
         }
-        return number;
+        for (int at = run.from; at < run.to; at++) {
+            int place = (int) order[at];
+            K owner = owners[words[place + OWNER]];
+            entries.append(new IndexEntry<>(bytes, owner, Float.intBitsToFloat(words[place + RANK])), true);
+            step();
+        }
     }
 
-    /** The entries share one array. */
-    private void appendEqualKeys(long[] order, Run run) {
-        int first = (int) order[run.from];
-        int from = (int) (spans[first] >> Integer.SIZE);
-        byte[] bytes = Arrays.copyOfRange(rows.get(first), from, from + (int) spans[first]);
-        for (int at = run.from; at < run.to; at++) {
-            entries.append(new IndexEntry<>(bytes, owners.get((int) order[at])), true);
+    /** The snapshot has been read, so nothing else shows the node that its restore goes on. */
+    private void step() {
+        if (++steps % STEPS_PER_REPORT == 0) {
+            Call.reportProgress();
         }
     }
 }

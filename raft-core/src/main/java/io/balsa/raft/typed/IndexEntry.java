@@ -2,6 +2,7 @@ package io.balsa.raft.typed;
 
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** One key of one row in an index. Entries sort by that key's bytes, and then by the row's own key. */
@@ -10,19 +11,34 @@ final class IndexEntry<K extends Comparable<? super K>> implements Comparable<In
     /** Stands for the keys of a row for which the index's function throws. No real key is empty. */
     static final byte[] NO_KEY = {};
 
-    private final long head; // the first bytes, which often decide a comparison without another cache miss
     private final byte[] bytes;
     private final @Nullable K row;
+    private final float rank;
 
     /** @param row null in a bound, which sorts before all rows with these bytes */
     IndexEntry(byte[] bytes, @Nullable K row) {
-        long first = 0;
-        for (int at = 0; at < Long.BYTES; at++) {
-            first = first << Byte.SIZE | (at < bytes.length ? bytes[at] & 0xff : 0);
-        }
-        head = first;
+        this(bytes, row, rankOf(row));
+    }
+
+    IndexEntry(byte[] bytes, @Nullable K row, float rank) {
         this.bytes = bytes;
         this.row = row;
+        this.rank = rank;
+    }
+
+    /** Never falls as the key rises. It fits into the entry's padding, and decides most ties without a cache miss. */
+    static float rankOf(@Nullable Object row) {
+        if (row instanceof Long || row instanceof Integer) {
+            return ((Number) row).floatValue();
+        } else if (row instanceof UUID id) {
+            return (float) id.getMostSignificantBits();
+        }
+        return row == null ? Float.NEGATIVE_INFINITY : 0;
+    }
+
+    /** This entry with its neighbour's array if their bytes are equal, which saves heap and cache misses. */
+    IndexEntry<K> sharingWith(IndexEntry<K> neighbour) {
+        return Arrays.equals(bytes, neighbour.bytes) ? new IndexEntry<>(neighbour.bytes, row, rank) : this;
     }
 
     byte[] bytes() {
@@ -39,14 +55,10 @@ final class IndexEntry<K extends Comparable<? super K>> implements Comparable<In
 
     @Override
     public int compareTo(IndexEntry<K> other) {
-        int order = head == other.head
-                ? Arrays.compareUnsigned(bytes, other.bytes)
-                : Long.compareUnsigned(head, other.head);
-        if (order != 0) {
-            return order;
+        int order = Arrays.compareUnsigned(bytes, other.bytes);
+        if (order == 0) {
+            order = Float.compare(rank, other.rank);
         }
-        return row == null || other.row == null
-                ? Boolean.compare(row != null, other.row != null)
-                : row.compareTo(other.row);
+        return order != 0 || row == null || other.row == null ? order : row.compareTo(other.row);
     }
 }

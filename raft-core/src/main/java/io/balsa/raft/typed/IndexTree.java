@@ -32,7 +32,11 @@ final class IndexTree<K extends Comparable<? super K>> {
     }
 
     void set(IndexEntry<K> entry, boolean isPresent) {
-        var unused = isPresent ? entries.put(entry, true) : entries.remove(entry);
+        if (isPresent) {
+            entries.put(entry, true, IndexEntry::sharingWith);
+        } else {
+            var unused = entries.remove(entry);
+        }
         if (!entry.hasKey()) {
             findRowWithoutKey();
         }

@@ -1,6 +1,8 @@
 package io.balsa.raft.typed;
 
 import io.balsa.raft.table.TableProbe;
+import io.balsa.raft.call.Call;
+import io.balsa.raft.level.LibraryFeature;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -27,6 +29,9 @@ final class KeyFunctions<K extends Comparable<? super K>, V> {
     }
 
     private static final Key NO_KEY = new Key(IndexEntry.NO_KEY);
+
+    /** A library level can change how a row decodes, and a restore after its activation must find the keys that the write found. */
+    private static final Call DECODING = Call.ofCommand(LibraryFeature.LATEST_LEVEL);
 
     private final RowCodec<K, V> codec;
     private final List<KeyFunction<K, V>> functions = new ArrayList<>(0);
@@ -57,12 +62,22 @@ final class KeyFunctions<K extends Comparable<? super K>, V> {
 
     /** The row with its keys. They come from a decoded copy, as in a restore, so a codec that changes the value does no harm. */
     byte[] indexed(K key, byte[] row, Writer writer) {
-        return functions.isEmpty() ? row : indexed(key, row, () -> codec.value(key, row), writer);
+        return functions.isEmpty() ? row : indexed(key, row, () -> decode(key, row), writer);
+    }
+
+    /** Like {@link #indexed}, for a row that a restore has just decoded. */
+    byte[] restored(K key, byte[] row, V value, Writer writer) {
+        boolean isReusable = !functions.isEmpty() && Call.current().format().equals(DECODING.format());
+        return isReusable ? indexed(key, row, () -> value, writer) : indexed(key, row, writer);
+    }
+
+    private V decode(K key, byte[] row) {
+        return DECODING.withApplicationLevel(Call.current().applicationLevel()).run(() -> codec.value(key, row));
     }
 
     /** @param value decodes the row, once for all functions */
     @SuppressWarnings("CatchingUnchecked") // a function in another language can throw a checked exception
-    byte[] indexed(K key, byte[] row, Supplier<V> value, Writer writer) {
+    private byte[] indexed(K key, byte[] row, Supplier<V> value, Writer writer) {
         List<RowKeys.Found> found = new ArrayList<>(functions.size());
         V decoded = null;
         for (KeyFunction<K, V> function : functions) {
@@ -109,7 +124,7 @@ final class KeyFunctions<K extends Comparable<? super K>, V> {
             return;
         }
         RowKeys stored = new RowKeys(row);
-        RowKeys again = new RowKeys(indexed(key, new byte[1], () -> codec.value(key, row), Writer.CHECK));
+        RowKeys again = new RowKeys(indexed(key, new byte[1], () -> decode(key, row), Writer.CHECK));
         for (; stored.compareWith(again) == 0; stored.advance(), again.advance()) {
             if (stored.isAtEnd()) {
                 return;
@@ -124,7 +139,7 @@ final class KeyFunctions<K extends Comparable<? super K>, V> {
     @SuppressWarnings("CatchingUnchecked") // likewise
     IllegalStateException unreadable(KeyFunction<K, V> function, K key, byte[] row) {
         try {
-            function.addKeys(codec.unshared(key), codec.value(key, row), new ArrayList<>());
+            function.addKeys(codec.unshared(key), decode(key, row), new ArrayList<>());
             return new IllegalStateException(function.whyUnreadable(key));
         } catch (Exception e) {
             return new IllegalStateException(function.whyUnreadable(key), e);

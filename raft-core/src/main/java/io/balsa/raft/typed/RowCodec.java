@@ -98,7 +98,7 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
             return indexes.indexed(key, withoutIgnoredFields(key, value), writer);
         }
         row[encoded.length] = CHECKED;
-        return indexes.all().isEmpty() ? row : indexes.indexed(key, row, () -> value, writer);
+        return indexes.restored(key, row, value, writer);
     }
 
     /** Commands refuse the fields that a restore ignores, so the row gets the bytes that this build would have stored (ADR 180). */

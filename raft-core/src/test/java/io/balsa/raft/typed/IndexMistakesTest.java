@@ -10,6 +10,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.balsa.raft.ApplicationLevel;
 import io.balsa.raft.Command;
+import io.balsa.raft.Levels;
+import io.balsa.raft.call.Call;
+import io.balsa.raft.call.ValueFormat;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -69,6 +73,43 @@ class IndexMistakesTest {
 
     private static Machine byValue() {
         return new Machine((machine, value) -> Key.of(value));
+    }
+
+    @Test
+    void keysDoNotDependOnTheLibraryLevelOfTheWriteOrTheRestore() throws IOException {
+        class ByLevel extends TypedStateMachine<String, String, String, String> {
+            final StateTable<Long, Long> rows = declareTable(
+                    "rows", Codec.int64(), Codec.of(Codec.int64()::encode, bytes -> (long) Call.current().format().libraryLevel()));
+            final TableIndex<Long, Long> index = rows.index("by-level", (key, level) -> Key.of(level));
+
+            ByLevel() {
+                super(new Protocol<>(Codec.utf8(), Codec.utf8(), Codec.utf8(), Codec.utf8()));
+            }
+
+            @Override
+            protected String execute(String command) {
+                return command;
+            }
+
+            @Override
+            protected String read(String query) {
+                return query;
+            }
+        }
+        ByLevel written = new ByLevel();
+        ByLevel restored = new ByLevel();
+
+        var unused = Call.ofCommand(5).run(() -> written.rows.put(1L, 0L));
+        byte[] snapshot = saved(written);
+        Call outer = Call.of(Call.Kind.RESTORE, ValueFormat.at(6), 1).enter();
+        try {
+            restored.restore(new ByteArrayInputStream(snapshot));
+        } finally {
+            Call.leave(outer);
+        }
+
+        assertThat(written.index.with(Levels.LATEST_LIBRARY).keys()).containsExactly(1L);
+        assertThat(restored.index.with(Levels.LATEST_LIBRARY).keys()).containsExactly(1L);
     }
 
     @Test
