@@ -2,6 +2,7 @@ package io.balsa.raft.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.balsa.raft.remote.http.Response;
@@ -12,8 +13,10 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,6 +86,27 @@ class BackupSourceTest {
 
         assertThat(backup("--timeout=2s")).contains("chose leaderless", "chose broken");
         assertThat(exports).containsOnlyOnce("broken").containsSubsequence("leaderless", "leaderless");
+    }
+
+    @Test
+    void aRefusedConnectionIsRetriedOnceAServerHasAnswered() {
+        serve("leaderless", "'live':true", 503);
+        long began = System.nanoTime();
+        CompletableFuture<String> error = CompletableFuture.supplyAsync(() -> backup("--timeout=3s"));
+        await().until(() -> !exports.isEmpty());
+
+        http.stop(1);
+
+        assertThat(error.join()).contains("cannot back up");
+        assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(Duration.ofSeconds(3));
+    }
+
+    @Test
+    void aClusterThatNeverAnswersIsNotAwaited() {
+        register("down");
+        http.stop(0);
+
+        assertThat(backup("--timeout=1h")).contains("cannot back up");
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StorageFullException;
 import io.balsa.raft.storage.StoredState;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,16 @@ record Bootstrap(StoredState state, StoreOrigin origin) {
                     : parts.options().selfManaged().stream()
                             .map(own -> new Member(parts.self(), own.ownAddress()))
                             .toList();
-            refuseIfAny(NewAddresses.of(parts.transport()).problems(added));
+            List<String> problems =
+                    new ArrayList<>(NewAddresses.of(parts.transport()).problems(added));
+            if (!problems.isEmpty()) {
+                problems.add(
+                        parts.options().selfManaged().isPresent()
+                                ? "correct the addresses, also if this node is a member of a running cluster"
+                                : "correct the list of members; or, if this node is a member of a running cluster and"
+                                        + " has lost its data, list only the other members and use --join or join()");
+            }
+            refuseIfAny(problems);
         }
     }
 

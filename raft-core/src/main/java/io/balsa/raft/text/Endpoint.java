@@ -173,12 +173,14 @@ public record Endpoint(Scheme scheme, String host, int port) {
         try {
             return new Endpoint(scheme, host, Integer.parseInt(port));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("'" + text + "' is not an address: " + e.getMessage(), e);
+            throw text.contains("@")
+                    ? malformed(text) // the supposed host may be part of a password
+                    : new IllegalArgumentException("'" + text + "' is not an address: " + e.getMessage(), e);
         }
     }
 
     private static IllegalArgumentException malformed(String text) {
-        return new IllegalArgumentException("'" + text
+        return new IllegalArgumentException("'" + text.replaceFirst("(?s)^.*@", "***@")
                 + "' is not an address: expected host:port, [IPv6]:port, http://host:port or https://host:port");
     }
 

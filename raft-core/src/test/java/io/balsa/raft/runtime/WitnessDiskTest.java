@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.ProposalRefusedException.Reason;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.message.AppendEntries;
@@ -92,6 +93,25 @@ class WitnessDiskTest {
         assertRefused(write(), Reason.DISK_FULL);
         assertThat(cluster.ended(cluster.node(leader).read(ReadPolicy.LINEARIZABLE, () -> 1)))
                 .isCompletedWithValue(1);
+    }
+
+    @Test
+    void healthNamesTheAwaitedReplicaOnlyWhileCommandsAreRefused() {
+        startWithShortWitness(3);
+        assertThat(cluster.problems(leader, Kind.PEER_LAGS)).noneMatch(problem -> problem.contains("refusing"));
+        starve(follower);
+        for (int i = 0; i <= 2 * WINDOW_COMMANDS; i++) {
+            var unused = write();
+        }
+
+        assertRefused(write(), Reason.DISK_FULL);
+        assertThat(cluster.problems(leader, Kind.PEER_LAGS))
+                .anyMatch(problem -> problem.contains("refusing commands now, and waits for node " + follower));
+        cluster.stepped.loses = message -> false;
+        cluster.advance(10);
+
+        assertThat(write()).isCompleted();
+        assertThat(cluster.problems(leader, Kind.PEER_LAGS)).noneMatch(problem -> problem.contains("refusing"));
     }
 
     @ParameterizedTest

@@ -166,7 +166,6 @@ class ParsersTest {
                 "ftp://a:1",
                 "http:/a:1",
                 "http:a://b",
-                "http://u@a:1",
                 "a:1/raft",
                 "a:1?x",
                 "a:1,b:2"
@@ -175,6 +174,13 @@ class ParsersTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Endpoint.parse(text))
                 .withMessageStartingWith("'" + text + "' is not an address");
+    }
+
+    @Test
+    void rejectsAUserWithoutRepeatingIt() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Endpoint.parse("http://u@a:1"))
+                .withMessageStartingWith("'***@a:1' is not an address");
     }
 
     @ParameterizedTest

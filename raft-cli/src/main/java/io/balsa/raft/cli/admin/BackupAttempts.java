@@ -5,7 +5,9 @@ import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.waiting.Waits;
 import io.balsa.raft.storage.SnapshotInfo;
+import java.net.ConnectException;
 import java.net.URI;
+import java.net.http.HttpConnectTimeoutException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -17,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Asks one server after another for a backup (ADR 264). A server that is not able to export yet is asked again until the timeout.
+ * Asks one server after another for a backup (ADR 264). A server that is not able to export yet, or is restarting, is asked again.
  * Any other failure is final for that server, because each export costs it a whole snapshot.
  */
 final class BackupAttempts {
@@ -44,16 +46,25 @@ final class BackupAttempts {
     private final Alternatives alternatives;
     private final Waits waits;
     private final Map<URI, HttpCallException> failures = new LinkedHashMap<>();
+    private boolean anyAnswered;
+    private long leaderlessSinceNanos;
 
-    BackupAttempts(Download download, Alternatives alternatives, Waits waits) {
+    /** @param anyAnswered whether a server has already answered this command */
+    BackupAttempts(Download download, Alternatives alternatives, Waits waits, boolean anyAnswered) {
+        this.anyAnswered = anyAnswered;
         this.download = download;
         this.alternatives = alternatives;
         this.waits = waits;
     }
 
-    /** Every alternative is asked at least once, even if a stalled download has used up the timeout. */
-    Result run(URI first, Duration timeout) throws CommandFailure, InterruptedException {
+    /**
+     * Every alternative is asked at least once, even if a stalled download has used up the timeout.
+     *
+     * @param leaderTimeout how long to go on while every server lacks a leader or cannot be reached
+     */
+    Result run(URI first, Duration timeout, Duration leaderTimeout) throws CommandFailure, InterruptedException {
         long beganNanos = System.nanoTime();
+        leaderlessSinceNanos = beganNanos;
         Set<URI> sources = new LinkedHashSet<>(List.of(first));
         try (Waits.Wait wait = waits.begin()) {
             for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
@@ -65,8 +76,7 @@ final class BackupAttempts {
                 }
                 wait.explain(summary());
                 sources.addAll(alternatives.find());
-                boolean isLate =
-                        Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(timeout) >= 0;
+                boolean isLate = hasPassed(timeout, beganNanos) || hasPassed(leaderTimeout, leaderlessSinceNanos);
                 failures.forEach((server, failure) -> {
                     if (isLate || !mayPass(failure)) {
                         sources.remove(server);
@@ -88,12 +98,31 @@ final class BackupAttempts {
                 throw e;
             }
             failures.put(server, e);
+            anyAnswered |= e.status() != 0;
+            if (isTakingSnapshot(e) || (e.status() != 503 && !isUnreachable(e))) {
+                leaderlessSinceNanos = System.nanoTime();
+            }
             return Optional.empty();
         }
     }
 
-    private static boolean mayPass(HttpCallException failure) {
-        return failure.status() == 503 || failure.refusal().equals(Optional.of(ChangeRefusal.SNAPSHOT_IN_PROGRESS));
+    private static boolean hasPassed(Duration limit, long sinceNanos) {
+        return Duration.ofNanos(System.nanoTime() - sinceNanos).compareTo(limit) >= 0;
+    }
+
+    private boolean mayPass(HttpCallException failure) {
+        return failure.status() == 503 || isTakingSnapshot(failure) || (anyAnswered && isUnreachable(failure));
+    }
+
+    private static boolean isTakingSnapshot(HttpCallException failure) {
+        return failure.refusal().equals(Optional.of(ChangeRefusal.SNAPSHOT_IN_PROGRESS));
+    }
+
+    private static boolean isUnreachable(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof ConnectException
+                || failure instanceof HttpConnectTimeoutException
+                || (cause != null && isUnreachable(cause));
     }
 
     /** A server's refusal does not name that server, but any other failure does, unless it is this machine's. */

@@ -32,7 +32,7 @@ record BootstrapFindings(GroupFindings groups, int silent, boolean selfManaged) 
             if (silent > 0 || !absent.isEmpty()) {
                 return Optional.of(
                         waiting + (absent.isEmpty() ? "Other nodes" : "Nodes " + absent)
-                                + " did not answer and may have data: start them, name them in --cluster and run 'doctor' again");
+                                + " did not answer and may have data: start them or let them finish starting, name them in --cluster and run 'doctor' again");
             }
             return Optional.of(waiting + "If it has run before, start the servers that may still have its data, spares"
                     + " included. If it is new, run 'bootstrap" + (groups.hosted() ? " --group " + group.group() : "")
@@ -78,7 +78,7 @@ record BootstrapFindings(GroupFindings groups, int silent, boolean selfManaged) 
                 + ids + ", which do not vote, have a copy. "
                 + (absent.isEmpty()
                         ? ""
-                        : "Nodes " + absent + " did not answer and may have more: if you can, start them, name them"
+                        : "Nodes " + absent + " did not answer and may have more: if you can, start them or let them finish starting, name them"
                                 + " in --cluster and run 'doctor' again. ")
                 + (groups.hosted() ? "If the group was ended, destroy those replicas. " : "")
                 + "The best survivor is node " + best.host() + ", with " + best.lastIndex() + " entries. If no lost"

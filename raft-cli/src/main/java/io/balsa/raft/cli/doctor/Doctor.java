@@ -149,7 +149,9 @@ public final class Doctor {
     /** Takes the operator's word that no earlier process has applied these entries. */
     Diagnosis diagnose(Set<String> neverApplied) {
         if (reports.isEmpty()) {
-            return new Diagnosis(Finding.NOBODY_ANSWERS, "no server answers: start them, or check the addresses");
+            return new Diagnosis(
+                    Finding.NOBODY_ANSWERS,
+                    "no server answers: start them, wait if they are starting, or check the addresses");
         }
         return firstFinding(neverApplied)
                 .map(witness::withRecovery)
@@ -295,7 +297,7 @@ public final class Doctor {
                 Finding.NO_QUORUM,
                 "no quorum: of the voters " + voters + " only " + there + " answer"
                         + (unable.isEmpty() ? "" : ", and " + unable + " cannot vote") + "; start " + missing()
-                        + unasked());
+                        + ", or wait if they are starting" + unasked());
     }
 
     /** A server that has stopped needs the operator, so it comes before one that is starting. */
@@ -469,7 +471,8 @@ public final class Doctor {
                 : found(
                         Finding.SERVER_DOWN,
                         "the cluster works, but " + missing() + " of the voters " + voters + " do not answer: "
-                                + policy.map(PolicyFindings::downAdvice).orElse("start them") + unasked());
+                                + policy.map(PolicyFindings::downAdvice).orElse("start them, or wait if they are starting")
+                                + unasked());
     }
 
     private Optional<Diagnosis> noLeader() {

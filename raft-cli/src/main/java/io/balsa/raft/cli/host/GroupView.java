@@ -209,7 +209,9 @@ public record GroupView(Replica current, SortedMap<Long, Replica> replicas) {
                 current.voters().stream().filter(id -> !running.contains(id)).toList();
         return "group " + group() + " has no leader, because " + waiting + " of its voters " + current.voters()
                 + " may lack entries: "
-                + (absent.isEmpty() ? "check that the voters reach each other" : "start " + absent)
+                + (absent.isEmpty()
+                        ? "check that the voters reach each other"
+                        : "start " + absent + ", or wait if they are starting")
                 + ". Only if no leader follows, see 'Quorum loss' in docs/operating/recovery.md";
     }
 }

@@ -35,6 +35,7 @@ public final class MemberPublisher {
             boolean committed,
             long lastIndex,
             List<PeerProgress> followers,
+            List<NodeId> awaitedForWitness,
             List<Member> former,
             long nanos) {
 
@@ -100,6 +101,7 @@ public final class MemberPublisher {
                 last.committed,
                 core.lastIndex(),
                 core.followers(),
+                core.awaitedForWitness(),
                 last.former,
                 clock.nanoTime());
     }
@@ -107,6 +109,11 @@ public final class MemberPublisher {
     /** See {@link RaftCore#missingVoters}. */
     public List<NodeId> missingVoters() {
         return missingVoters;
+    }
+
+    /** See {@link RaftCore#awaitedForWitness}. */
+    public List<NodeId> awaitedForWitness() {
+        return view.awaitedForWitness;
     }
 
     /** The followers' progress as last published, in the order of their ids. */
@@ -132,6 +139,7 @@ public final class MemberPublisher {
                 isCommitted(core),
                 core.lastIndex(),
                 core.followers(),
+                core.awaitedForWitness(),
                 former,
                 clock.nanoTime());
     }

@@ -35,6 +35,7 @@ public final class HealthCheck {
     private final long diskStallNanos;
     private final List<NodeId> missingVoters;
     private final List<PeerProgress> followers;
+    private final List<NodeId> awaitedForWitness;
     private final List<Problem> problems = new ArrayList<>();
 
     /** @param serves whether no {@link Impairment} keeps traffic away, and the node is not a sole voter beside another history's leader */
@@ -46,12 +47,14 @@ public final class HealthCheck {
             long catchUpGoal,
             List<NodeId> missingVoters,
             List<PeerProgress> followers,
+            List<NodeId> awaitedForWitness,
             boolean serves,
             long diskStallNanos) {
         this.diskStallNanos = diskStallNanos;
         this.serves = serves;
         this.missingVoters = missingVoters;
         this.followers = followers;
+        this.awaitedForWitness = awaitedForWitness;
         this.catchUpGoal = catchUpGoal;
         this.status = status;
         this.parts = parts;
@@ -172,10 +175,17 @@ public final class HealthCheck {
     private void checkDisk(PeerProgress follower) {
         if (follower.readiness() == Readiness.DISK_FULL && follower.silentNanos() < watchdog.thresholdNanos()) {
             String state = WitnessStores.isWitness(follower.storeId())
-                    ? " is a witness with little disk space, so commands are refused whenever a quorum needs it"
+                    ? " is a witness with little disk space, so " + effectOfShortWitness()
                     : " stores no commands, because its disk is full";
             report(Kind.PEER_LAGS, "node " + follower.id().value() + state);
         }
+    }
+
+    private String effectOfShortWitness() {
+        return awaitedForWitness.isEmpty()
+                ? "commands are refused whenever a quorum needs it"
+                : "the leader is refusing commands now, and waits for " + NodeLog.named(awaitedForWitness)
+                        + " to catch up";
     }
 
     private void report(Kind kind, String sentence) {

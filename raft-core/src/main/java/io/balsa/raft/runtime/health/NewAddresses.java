@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The rules for an address that enters a membership: it is no wildcard, and no other member has it (ADR 260). They do not apply to a
@@ -37,7 +38,7 @@ public record NewAddresses(boolean apply) {
                         + member.id().value()
                         + " is a wildcard, which is only for listening; use the address at which its peers reach it");
             }
-            Member earlier = byAddress.putIfAbsent(Endpoint.canonical(member.address()), member);
+            Member earlier = byAddress.putIfAbsent(socketOf(member), member);
             if (earlier != null) {
                 problems.add("nodes " + earlier.id().value() + " and "
                         + member.id().value() + " have the same address " + member.address());
@@ -48,10 +49,12 @@ public record NewAddresses(boolean apply) {
 
     /** Whether a node that states its own address has a member's id at another address, or its address under another id. */
     public boolean contradicts(Member stated, Member member) {
-        boolean same = Endpoint.isSame(stated.address(), member.address());
-        return stated.id().equals(member.id())
-                ? !same
-                : same && (apply || stated.address().equals(member.address()));
+        if (stated.id().equals(member.id())) {
+            return !Endpoint.isSame(stated.address(), member.address());
+        }
+        return apply
+                ? socketOf(stated).equals(socketOf(member))
+                : stated.address().equals(member.address());
     }
 
     /** Gives each address of a change the spelling that it already has in the membership, because the core compares text. */
@@ -60,15 +63,19 @@ public record NewAddresses(boolean apply) {
             return change;
         }
         List<Member> known = new ArrayList<>(inEffect.members().values());
+        List<Member> staying = new ArrayList<>(known);
+        staying.removeIf(member -> change.steps().stream().anyMatch(step -> vacates(step, member)));
         List<MembershipChange.Step> steps = new ArrayList<>();
         for (MembershipChange.Step step : change.steps()) {
             if (step instanceof MembershipChange.Add add) {
                 Member added = add.member();
-                Member spelled = added.withAddress(ownSpelling(added, inEffect).orElseGet(() -> claim(added, known)));
+                Member spelled =
+                        added.withAddress(ownSpelling(added, inEffect).orElseGet(() -> claim(added, known, staying)));
                 steps.add(new MembershipChange.Add(spelled, add.asVoter()));
             } else if (step instanceof MembershipChange.Alter alter
                     && ownSpelling(alter.member(), inEffect).isEmpty()) {
-                steps.add(new MembershipChange.Alter(alter.member().withAddress(claim(alter.member(), known))));
+                steps.add(new MembershipChange.Alter(
+                        alter.member().withAddress(claim(alter.member(), known, staying))));
             } else {
                 steps.add(step);
             }
@@ -83,13 +90,32 @@ public record NewAddresses(boolean apply) {
                 .filter(stored -> Endpoint.isSame(stored, member.address()));
     }
 
-    /** Adds a member to the known ones, and returns the first spelling of its address among them. */
-    private static String claim(Member member, List<Member> known) {
+    private static boolean vacates(MembershipChange.Step step, Member member) {
+        return step.equals(new MembershipChange.Remove(member.id()))
+                || (step instanceof MembershipChange.Alter alter
+                        && alter.member().id().equals(member.id())
+                        && !Endpoint.isSame(alter.member().address(), member.address()));
+    }
+
+    /**
+     * Adds a member to both lists, and returns the first spelling of its address among the known ones. It takes another host name
+     * only from a member that stays at that socket, so the core refuses the change and never stores that name.
+     */
+    private static String claim(Member member, List<Member> known, List<Member> staying) {
         known.add(member);
-        return known.stream()
-                .map(Member::address)
-                .filter(address -> Endpoint.isSame(address, member.address()))
+        Member first = Stream.concat(
+                        staying.stream()
+                                .filter(other -> !other.id().equals(member.id())
+                                        && socketOf(other).equals(socketOf(member))),
+                        known.stream().filter(other -> Endpoint.isSame(other.address(), member.address())))
                 .findFirst()
                 .orElseThrow();
+        staying.add(member.withAddress(first.address()));
+        return first.address();
+    }
+
+    /** The canonical address, with {@code localhost} as 127.0.0.1. Another process can listen at that port of {@code [::1]}. */
+    private static String socketOf(Member member) {
+        return Endpoint.canonical(member.address()).replaceFirst("^localhost:", "127.0.0.1:");
     }
 }

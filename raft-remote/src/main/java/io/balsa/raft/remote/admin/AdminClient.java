@@ -233,8 +233,10 @@ public final class AdminClient {
             progress.transferred(bytes, bytes);
             return info;
         } catch (IOException e) {
-            throw new HttpCallException(
+            HttpCallException failure = new HttpCallException(
                     Outcome.NOT_APPLIED, "cannot back up " + server + " to " + file + ": " + e.getMessage());
+            failure.initCause(e);
+            throw failure;
         }
     }
 

@@ -13,9 +13,10 @@ public final class ServerUrls {
 
     private ServerUrls() {}
 
-    /** Parses a server's client address, which may end in the path that its API is mounted at. */
+    /** Parses a server's client address, which may end in the path that its API is mounted at. A URL's {@code user@} is ignored. */
     public static URI parse(String text) {
-        return EndpointAddress.parse(text).toUri(/* tls= */ false);
+        return EndpointAddress.parse(text.strip().replaceFirst("^(\\w+://)[^@/?#\\s]*@", "$1"))
+                .toUri(/* tls= */ false);
     }
 
     /** Parses a list of {@linkplain #parse client addresses}. */

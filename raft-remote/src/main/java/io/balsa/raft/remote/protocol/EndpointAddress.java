@@ -16,10 +16,26 @@ public record EndpointAddress(Endpoint server, String path, boolean impliesPort)
 
     private static final Pattern PARTS = Pattern.compile("(?s)(?<server>(?:\\w+://)?+[^/]*+)(?<path>[^?#]*?)/?");
 
-    /** Parses {@code host:port} or a URL, or throws {@link IllegalArgumentException} if no client could connect to it. */
+    /**
+     * Parses {@code host:port} or a URL, or throws {@link IllegalArgumentException} if it has a user or no client could connect to it.
+     * The exception never holds a password.
+     */
     public static EndpointAddress parse(String text) {
+        try {
+            return parseVerbosely(text);
+        } catch (IllegalArgumentException e) {
+            throw text.contains("@")
+                    ? new IllegalArgumentException("'***" + text.substring(text.lastIndexOf('@'))
+                            + "' is not an address: expected host:port or http[s]://host[:port][/path], without a user")
+                    : e;
+        }
+    }
+
+    private static EndpointAddress parseVerbosely(String text) {
         Matcher parts = PARTS.matcher(text.strip());
-        if (text.length() > Member.MAX_ADDRESS_LENGTH || !parts.matches()) {
+        if (text.length() > Member.MAX_ADDRESS_LENGTH
+                || !parts.matches()
+                || parts.group("server").contains("@")) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not an address: expected host:port or http[s]://host[:port][/path]");
         }

@@ -10,6 +10,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.MembershipChange;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.fixtures.Ports;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.storage.MemoryStorage;
@@ -90,6 +91,7 @@ class MemberAddressesTest {
     @CsvSource({
         "0.0.0.0:1, b:1, 0.0.0.0:1 of node 1 is a wildcard",
         "a:1, http://[::]:1, [::]:1 of node 2 is a wildcard",
+        "127.0.0.1:1, localhost:1, nodes 1 and 2 have the same address",
         "a:1, HTTPS://A:01, nodes 1 and 2 have the same address"
     })
     @DisplayName("are checked at an empty node's start, but not once it has data, nor if they are opaque")
@@ -116,6 +118,47 @@ class MemberAddressesTest {
         assertThat(old.status().membership().members().values())
                 .extracting(Member::address)
                 .containsExactly(first, second);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.0.0.0:1, true", "0.0.0.0:1, false", "b:1, true", "b:1, false"})
+    @DisplayName("do not keep an emptied member out that follows the advice of its refusal")
+    void emptiedMemberReturns(String mistake, boolean joins) {
+        for (int id = 1; id <= 3; id++) {
+            nodes.start(pair(id, "a:1", "b:1").member(3, mistake).explicitBootstrap());
+        }
+        nodes.get(1).membership().bootstrap().join();
+        await().until(() -> nodes.get(3).health().ready() && nodes.get(2).health().ready());
+        nodes.stop(3);
+        MemoryStorage store = new MemoryStorage();
+        RaftNode emptied = nodes.add(pair(3, "a:1", "b:1").member(3, mistake).storage(store).transport(sockets()));
+        assertThatThrownBy(emptied::start).hasMessageContainingAll("correct the list", "running cluster", "--join");
+        nodes.stop(3);
+
+        RaftNode.Builder advised = pair(3, "a:1", "b:1").storage(store).transport(sockets());
+        RaftNode back = nodes.start((joins ? advised.join() : advised.member(3, "c:1")).explicitBootstrap());
+
+        await().until(() -> back.health().ready()
+                && back.status().membership().isVoter(back.identity().node())
+                && back.status().membership().storeOf(back.identity().node())
+                        == back.identity().storeId());
+    }
+
+    @Test
+    @DisplayName("count localhost as 127.0.0.1 between two members, and keep the name that was given")
+    void localhost() {
+        nodes.start(nodes.builder(1).member(1, "127.0.0.1:1").transport(sockets()));
+        var admin = nodes.leader().membership();
+        admin.addLearner(2, "localhost:2").join();
+
+        assertInUse(admin.addLearner(3, "http://LOCALHOST:1"));
+        assertInUse(admin.addLearner(3, "127.0.0.1:2"));
+        assertInUse(admin.changeAddress(2, "localhost:1"));
+        admin.changeAddress(2, "127.0.0.1:2").join();
+        MembershipChange replace = MembershipChange.begin().remove(NodeId.of(2)).addLearner(Member.of(3, "localhost:2"));
+        assertThat(admin.change(replace).join().members().values())
+                .extracting(Member::address)
+                .containsExactly("127.0.0.1:1", "localhost:2");
     }
 
     private RaftNode transferTo(RaftNode node) {

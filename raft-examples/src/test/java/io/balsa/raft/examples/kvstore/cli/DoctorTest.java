@@ -102,7 +102,7 @@ class DoctorTest {
         awaitFinding(Finding.HEALTHY, "");
 
         cluster.stop(2);
-        awaitFinding(Finding.SERVER_DOWN, "[2] of the voters [1, 2, 3] do not answer");
+        awaitFinding(Finding.SERVER_DOWN, "[2] of the voters [1, 2, 3] do not answer: start them, or wait if");
         cluster.stop(3);
         awaitFinding(Finding.NO_QUORUM, "no quorum: of the voters [1, 2, 3] only [1] answer; start [2, 3]");
         cluster.stop(1);

@@ -50,7 +50,7 @@ class WireValuesTest {
     void refusesAMalformedAddress(String text) {
         assertThatThrownBy(() -> Address.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("'" + text + "' is not an address");
+                .hasMessageContaining("'" + text.replace("http://user@", "***@") + "' is not an address");
     }
 
     @Test
