@@ -121,7 +121,8 @@ class IndexDrillTest {
         await().atMost(PATIENCE).until(() -> {
             Result doctor = balsa("doctor --wait 1s");
             assertThat(doctor.exitCode()).as(doctor.out()).isNotZero();
-            return doctor.out().startsWith("UNREADABLE_INDEX: node 1: index by-price of table prices has no key for row -1");
+            return doctor.out()
+                    .startsWith("UNREADABLE_INDEX: node 1: index by-price of table prices has no key for row -1");
         });
         deploy(1, Build.NO_INDEX);
 
@@ -153,7 +154,8 @@ class IndexDrillTest {
 
         List<Long> ids = readAll(page -> {
             // Other rows come, move and go on both sides of the cursor.
-            client.propose("put " + (rows + page % 7) + " " + Catalog.priceOf(page)).join();
+            client.propose("put " + (rows + page % 7) + " " + Catalog.priceOf(page))
+                    .join();
             client.propose("remove " + (rows + page % 11)).join();
             if (page == rows / Catalog.PAGE_ROWS / 2) {
                 process(leader()).kill();

@@ -118,7 +118,8 @@ class IndexOperationsTest {
         RaftNode corrected = startAlone(new Catalog(Build.INDEXED));
 
         assertThat(Catalog.PROTOCOL.client(corrected).read("").join()).endsWith(" false 1");
-        assertThat(corrected.metrics().state().tables()).containsExactly(new Table("prices", 4, Map.of("by-price", 1L)));
+        assertThat(corrected.metrics().state().tables())
+                .containsExactly(new Table("prices", 4, Map.of("by-price", 1L)));
         assertThat(corrected.health().problems()).isEmpty();
     }
 
@@ -150,13 +151,12 @@ class IndexOperationsTest {
     @Test
     @DisplayName("a state machine that a restore has replaced no longer counts, even before it is collected")
     void replacedByRestore() {
-        nodes.config(config -> config.snapshots(
-                SnapshotConfig.builder().trailingEntries(0).build()));
+        nodes.config(config ->
+                config.snapshots(SnapshotConfig.builder().trailingEntries(0).build()));
         Wrapper wrapper = new Wrapper();
         wrapper.mayEnd.complete(true);
         RaftNode leader = startAlone(new Catalog(Build.INDEXED));
-        RaftNode learner = nodes.start(
-                nodes.builder(2, 1).join().stateMachine(wrapper));
+        RaftNode learner = nodes.start(nodes.builder(2, 1).join().stateMachine(wrapper));
         leader.membership()
                 .ensure(MembershipChange.begin().addLearner(Member.of(2, "local:2")))
                 .join();
@@ -168,12 +168,14 @@ class IndexOperationsTest {
         await().atMost(PATIENCE).until(() -> {
             propose(leader, "remove 2");
             leader.snapshots().trigger().join();
-            return NodeDoor.of(leader).diagnosis().orElseThrow().firstLogIndex() > learner.status().lastIndex() + 1;
+            return NodeDoor.of(leader).diagnosis().orElseThrow().firstLogIndex()
+                    > learner.status().lastIndex() + 1;
         });
         nodes.network.heal();
 
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(learner.metrics().state().tables())
-                .containsExactly(new Table("prices", 1, Map.of("by-price", 1L))));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(learner.metrics().state().tables())
+                        .containsExactly(new Table("prices", 1, Map.of("by-price", 1L))));
         assertThat(learner.health().has(Kind.UNREADABLE_INDEX)).isFalse();
         assertThat(wrapper.inner).isNotSameAs(replaced);
     }
@@ -212,7 +214,8 @@ class IndexOperationsTest {
         start(Build.INDEXED, Build.INDEXED, Build.READS_CLOCK);
 
         assertThat(balsa("verify").exitedWith(21).out())
-                .containsPattern("node 3 +failed +the function of index by-price of table prices now gives row 1 another key");
+                .containsPattern(
+                        "node 3 +failed +the function of index by-price of table prices now gives row 1 another key");
         balsa("doctor --wait 30s").succeeded();
     }
 

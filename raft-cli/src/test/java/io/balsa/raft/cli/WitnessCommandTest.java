@@ -127,8 +127,7 @@ class WitnessCommandTest {
                         ? List.of("bootstrap", "--cluster", servers)
                         : List.of("doctor", "--wait=30s", "--cluster", servers);
 
-                InProcess.run(BalsaMain.commandLine(), command)
-                        .succeeded();
+                InProcess.run(BalsaMain.commandLine(), command).succeeded();
 
                 await().until(() -> nodes.get(1).status().membershipIndex() > 0);
                 assertThat(nodes.get(1).status().membership().members().values())

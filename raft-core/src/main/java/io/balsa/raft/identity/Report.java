@@ -69,7 +69,8 @@ public sealed interface Report {
 
         /** Whether the lists are the same. Without the hashes of the fields, they must also be spelled alike. */
         public boolean agreesWith(EmptyMember other) {
-            return membersHash == other.membersHash || (!fieldHashes.isEmpty() && fieldHashes.equals(other.fieldHashes));
+            return membersHash == other.membersHash
+                    || (!fieldHashes.isEmpty() && fieldHashes.equals(other.fieldHashes));
         }
 
         /** The first field that is known to differ. */

@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class KeyFormat {
 
     private static final int BOOLEAN = 0x80; // plus 1 if true
-    private static final int NUMBER = 0x90; // the lower half gives the sign and the length; then that many big-endian bytes
-    private static final int TEXT = 0xa0; // then each UTF-16 unit as in UTF-8, which keeps the order of String.compareTo
+    private static final int NUMBER =
+            0x90; // the lower half gives the sign and the length; then that many big-endian bytes
+    private static final int TEXT =
+            0xa0; // then each UTF-16 unit as in UTF-8, which keeps the order of String.compareTo
     private static final int BYTES = 0xb0;
     private static final int ID = 0xc0;
     private static final int TIME = 0xd0; // then the seconds with their sign flipped, and the nanoseconds

@@ -1,8 +1,8 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.table.TableProbe;
 import io.balsa.raft.call.Call;
 import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.table.TableProbe;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -132,7 +132,8 @@ final class KeyFunctions<K extends Comparable<? super K>, V> {
         }
         throw new IllegalStateException("the function of "
                 + functions.get(Math.min(stored.index(), again.index())).description() + " now gives row "
-                + RowCodec.shown(key) + " another key, so a restart would change the index; let it use only its arguments");
+                + RowCodec.shown(key)
+                + " another key, so a restart would change the index; let it use only its arguments");
     }
 
     /** What a read of the index throws. It calls the function again, for the cause. */

@@ -58,7 +58,11 @@ record Paging<K extends Comparable<? super K>>(RowCodec<K, ?> codec, String orde
     private String format(IndexEntry<K> position) {
         byte[] rowKey = codec.encodedKey(position.row());
         ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + position.bytes().length + rowKey.length);
-        out.putInt(0).put(VERSION).putInt(position.bytes().length).put(position.bytes()).put(rowKey);
+        out.putInt(0)
+                .put(VERSION)
+                .putInt(position.bytes().length)
+                .put(position.bytes())
+                .put(rowKey);
         out.putInt(0, checksum(out.array()));
         return Base64.getUrlEncoder().withoutPadding().encodeToString(out.array());
     }

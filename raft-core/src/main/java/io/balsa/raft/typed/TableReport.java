@@ -11,7 +11,9 @@ record TableReport<K extends Comparable<? super K>>(StateTable<K, ?> table) {
 
     void reportTo(TypedState.Sizes sizes) {
         Map<String, Long> indexRows = new TreeMap<>();
-        functions().forEach(function -> indexRows.put(function.name(), indexOf(function).size()));
+        functions()
+                .forEach(function ->
+                        indexRows.put(function.name(), indexOf(function).size()));
         sizes.add(table.codec().table(), table.rows().size(), indexRows);
     }
 

@@ -95,7 +95,8 @@ final class TableSnapshot {
         return state;
     }
 
-    private static void restoreTables(DataInputStream in, Map<String, StateTable<?, ?>.Refill> tables) throws IOException {
+    private static void restoreTables(DataInputStream in, Map<String, StateTable<?, ?>.Refill> tables)
+            throws IOException {
         int count = in.readInt();
         for (int left = count; left > 0; left--) {
             String name = in.readUTF();

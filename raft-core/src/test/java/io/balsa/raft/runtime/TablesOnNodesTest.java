@@ -596,14 +596,16 @@ class TablesOnNodesTest {
             machine.rows.put("d", 0L);
         };
         start(6);
-        List.of("a", "b").forEach(key -> propose(machine -> machine.rows.put(key, 1L)).join());
+        List.of("a", "b")
+                .forEach(key -> propose(machine -> machine.rows.put(key, 1L)).join());
 
         Throwable refusal = failureOf(activate(NEXT));
 
         assertThat(refusal).hasStackTraceContaining("index by-share of table rows has no key for row d");
         assertThat(seen).containsExactly("c", "b");
         assertThat(machines.values())
-                .allSatisfy(machine -> assertThat(((Indexed) machine).byShare.keys()).containsExactly("a", "b"));
+                .allSatisfy(machine ->
+                        assertThat(((Indexed) machine).byShare.keys()).containsExactly("a", "b"));
     }
 
     @Test

@@ -90,8 +90,12 @@ class CursorTest {
 
     private void assertRefused(String cursor) {
         String message = "the cursor is not from a page of " + BY_TEXT;
-        assertThatIllegalArgumentException().isThrownBy(() -> byText.checkCursor(cursor)).withMessage(message);
-        assertThatIllegalArgumentException().isThrownBy(() -> byText.page(cursor, 1)).withMessage(message);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> byText.checkCursor(cursor))
+                .withMessage(message);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> byText.page(cursor, 1))
+                .withMessage(message);
     }
 
     @Test
@@ -100,7 +104,8 @@ class CursorTest {
 
         for (int at = 1; at < cursor.length(); at++) {
             assertRefused(cursor.substring(0, at));
-            assertRefused(cursor.substring(0, at - 1) + (cursor.charAt(at - 1) == 'x' ? 'y' : 'x') + cursor.substring(at));
+            assertRefused(
+                    cursor.substring(0, at - 1) + (cursor.charAt(at - 1) == 'x' ? 'y' : 'x') + cursor.substring(at));
         }
         assertRefused("\n");
         assertRefused(machine.twin.page("", 1).cursor());
@@ -136,7 +141,8 @@ class CursorTest {
         Codec<Name> names = Codec.of(name -> name.text.getBytes(UTF_8), bytes -> new Name(null));
         TableRange<Name, String> range = new OneTable<>(names, Codec.utf8()).rows.range();
 
-        assertThatIllegalArgumentException().isThrownBy(() -> range.checkCursor(forged("table rows", hex("01 00000000"))));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> range.checkCursor(forged("table rows", hex("01 00000000"))));
     }
 
     @Test
@@ -145,19 +151,35 @@ class CursorTest {
         TableRange<Long, String> range = rows.range().atLeast(8L).atMost(8L);
 
         forge("table rows", range::checkCursor, cursor -> range.page(cursor, 5));
-        forge("table rows, reversed", range.reversed()::checkCursor, cursor -> range.reversed().page(cursor, 5));
+        forge(
+                "table rows, reversed",
+                range.reversed()::checkCursor,
+                cursor -> range.reversed().page(cursor, 5));
         forgeBothWays(BY_TEXT, byText.with("b"));
         forgeBothWays("table parts", machine.parts.with("b"));
     }
 
     private static void forgeBothWays(String order, TableIndex<?, String> index) {
         forge(order, index::checkCursor, cursor -> index.page(cursor, 5));
-        forge(order + ", reversed", index.reversed()::checkCursor, cursor -> index.reversed().page(cursor, 5));
+        forge(
+                order + ", reversed",
+                index.reversed()::checkCursor,
+                cursor -> index.reversed().page(cursor, 5));
     }
 
     private static void forge(String order, Consumer<String> check, Function<String, Page<?, String>> page) {
         List<String> keys = List.of(
-                "", "00", "ff", "a0", "a062", "a06200", "a06200ff", "a061009801", "e0", "0000000000000008", "8080808080808080");
+                "",
+                "00",
+                "ff",
+                "a0",
+                "a062",
+                "a06200",
+                "a06200ff",
+                "a061009801",
+                "e0",
+                "0000000000000008",
+                "8080808080808080");
         Random random = new Random(1);
         int accepted = 0;
         for (int i = 0; i < 200; i++) {

@@ -78,8 +78,9 @@ class IndexMistakesTest {
     @Test
     void keysDoNotDependOnTheLibraryLevelOfTheWriteOrTheRestore() throws IOException {
         class ByLevel extends TypedStateMachine<String, String, String, String> {
-            final StateTable<Long, Long> rows = declareTable(
-                    "rows", Codec.int64(), Codec.of(Codec.int64()::encode, bytes -> (long) Call.current().format().libraryLevel()));
+            final StateTable<Long, Long> rows =
+                    declareTable("rows", Codec.int64(), Codec.of(Codec.int64()::encode, bytes ->
+                            (long) Call.current().format().libraryLevel()));
             final TableIndex<Long, Long> index = rows.index("by-level", (key, level) -> Key.of(level));
 
             ByLevel() {
@@ -145,7 +146,8 @@ class IndexMistakesTest {
         Machine machine = new Machine((self, value) -> Key.of(self.use(what).toString()));
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> ApplicationLevel.callAt(1, () -> machine.apply(new Command(1, 1, 5, ByteBuffer.allocate(0)))))
+                .isThrownBy(() ->
+                        ApplicationLevel.callAt(1, () -> machine.apply(new Command(1, 1, 5, ByteBuffer.allocate(0)))))
                 .withMessageContaining("has no key for row 1")
                 .havingCause()
                 .withMessageContaining(message);
@@ -190,7 +192,9 @@ class IndexMistakesTest {
                 .isThrownBy(() -> machine.index.with("7", "8"))
                 .withMessageEndingWith("no part at position 1");
         assertThatIllegalArgumentException().isThrownBy(() -> machine.index.atLeast(Optional.empty()));
-        assertThatIllegalStateException().isThrownBy(() -> machine.rows.with(1L)).withMessageContaining("Key.codec()");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> machine.rows.with(1L))
+                .withMessageContaining("Key.codec()");
     }
 
     @Test
@@ -202,7 +206,9 @@ class IndexMistakesTest {
             }
         }
 
-        assertThatIllegalStateException().isThrownBy(() -> new Named("first")).withMessageEndingWith("already declared");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> new Named("first"))
+                .withMessageEndingWith("already declared");
         assertThatIllegalArgumentException().isThrownBy(() -> new Named("a, reversed"));
         assertThatIllegalStateException()
                 .isThrownBy(() -> new Named("second").names.index("third", (key, value) -> null))

@@ -27,15 +27,17 @@ final class IndexModel {
     record Row(String owner, Long due, List<String> tags, int padding) {
 
         /** It changes the owner, so a key from the object that was put would be wrong. */
-        static final Codec<Row> CODEC =
-                Codec.of(row -> Codec.utf8().encode(row.stored().text()), bytes -> parse(Codec.utf8().decode(bytes)));
+        static final Codec<Row> CODEC = Codec.of(
+                row -> Codec.utf8().encode(row.stored().text()),
+                bytes -> parse(Codec.utf8().decode(bytes)));
 
         Row stored() {
             return new Row(owner.toLowerCase(Locale.ROOT), due, tags, padding);
         }
 
         private String text() {
-            List<String> fields = new ArrayList<>(List.of(owner, due == null ? "" : due.toString(), " ".repeat(padding)));
+            List<String> fields =
+                    new ArrayList<>(List.of(owner, due == null ? "" : due.toString(), " ".repeat(padding)));
             fields.addAll(tags);
             return String.join(",", fields);
         }
@@ -43,7 +45,11 @@ final class IndexModel {
         private static Row parse(String text) {
             List<String> fields = List.of(text.split(",", -1));
             Long due = fields.get(1).isEmpty() ? null : Long.valueOf(fields.get(1));
-            return new Row(fields.get(0), due, fields.subList(3, fields.size()), fields.get(2).length());
+            return new Row(
+                    fields.get(0),
+                    due,
+                    fields.subList(3, fields.size()),
+                    fields.get(2).length());
         }
     }
 
@@ -69,7 +75,11 @@ final class IndexModel {
             return switch (this) {
                 case BY_OWNER -> List.of(Arrays.asList(row.owner, row.due));
                 case BY_DUE -> row.due == null ? List.of() : List.of(List.of(row.due));
-                case BY_TAG -> row.tags.stream().distinct().map(tag -> List.<Object>of(tag, row.owner)).toList();
+                case BY_TAG ->
+                    row.tags.stream()
+                            .distinct()
+                            .map(tag -> List.<Object>of(tag, row.owner))
+                            .toList();
                 case OWN -> List.of(id.parts());
             };
         }
@@ -117,7 +127,9 @@ final class IndexModel {
 
         /** All hits if there is no last one. */
         List<Hit> behind(Hit last, Map<Id, Row> rows) {
-            return in(rows).stream().filter(hit -> last == null || compare(hit, last) > 0).toList();
+            return in(rows).stream()
+                    .filter(hit -> last == null || compare(hit, last) > 0)
+                    .toList();
         }
 
         private boolean has(List<Object> key) {

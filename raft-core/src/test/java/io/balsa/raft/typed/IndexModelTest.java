@@ -73,7 +73,9 @@ class IndexModelTest {
                 default ->
                     rows.multiIndex(
                             "by-tag",
-                            (key, row) -> row.tags().stream().map(tag -> Key.of(tag, row.owner())).toList());
+                            (key, row) -> row.tags().stream()
+                                    .map(tag -> Key.of(tag, row.owner()))
+                                    .toList());
             };
         }
 
@@ -154,7 +156,8 @@ class IndexModelTest {
         TableIndex<Key, Row> index = source.select(selection);
 
         assertEquals(expected, index.stream().toList(), selection::toString);
-        assertEquals(expected.stream().map(Map.Entry::getKey).toList(), index.keys().toList());
+        assertEquals(
+                expected.stream().map(Map.Entry::getKey).toList(), index.keys().toList());
         assertEquals(expected.stream().findFirst(), index.first());
         assertEquals(expected.isEmpty(), index.isEmpty());
     }
@@ -174,10 +177,12 @@ class IndexModelTest {
             return;
         }
         Map<Id, Row> before = new HashMap<>(model);
-        assertThrows(CommandFailedException.class, () -> machine.command(() -> {
-            writeAndRead(isLarge);
-            throw new CommandFailedException(1, "refused", null);
-        }));
+        assertThrows(
+                CommandFailedException.class,
+                () -> machine.command(() -> {
+                    writeAndRead(isLarge);
+                    throw new CommandFailedException(1, "refused", null);
+                }));
         model = before;
         check(Selection.all(any(DECLARED)), machine, model);
         reachIf(isLarge, Event.LARGE_UNDO);
@@ -220,7 +225,8 @@ class IndexModelTest {
             assertEquals(Map.entry(hit.id().key(), now), scan.next());
             if (random.nextInt(hits.size()) < 10) {
                 Hit other = any(hits);
-                Row withSameKeys = new Row(other.row().owner(), other.row().due(), other.row().tags(), 1);
+                Row withSameKeys = new Row(
+                        other.row().owner(), other.row().due(), other.row().tags(), 1);
                 write(other.id(), any(Arrays.asList(null, anyRow(0), withSameKeys)));
                 reached.add(Event.WRITE_DURING_SCAN);
             }
@@ -303,7 +309,9 @@ class IndexModelTest {
         Selection other = anySelection();
         TableIndex<Key, Row> index = machine.select(other);
         if (other.order() == origin.order() && other.isReversed() == origin.isReversed()) {
-            assertEquals(entries(other.behind(last, model)), index.page(cursor, Integer.MAX_VALUE).rows());
+            assertEquals(
+                    entries(other.behind(last, model)),
+                    index.page(cursor, Integer.MAX_VALUE).rows());
         } else {
             assertThrows(IllegalArgumentException.class, () -> index.page(cursor, 1));
         }
@@ -326,7 +334,8 @@ class IndexModelTest {
     }
 
     private Row anyRow(int padding) {
-        List<String> tags = Stream.generate(() -> any(TEXTS)).limit(random.nextInt(4)).toList();
+        List<String> tags =
+                Stream.generate(() -> any(TEXTS)).limit(random.nextInt(4)).toList();
         return new Row(any(TEXTS), random.nextInt(3) == 0 ? null : any(NUMBERS), tags, padding);
     }
 

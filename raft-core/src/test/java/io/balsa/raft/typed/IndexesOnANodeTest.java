@@ -61,7 +61,8 @@ class IndexesOnANodeTest {
     @BeforeEach
     void addRows() {
         start(FAILS_AT_ZERO);
-        propose(own -> List.of(1L, 2L, 3L).forEach(key -> own.rows.put(key, 10 - key))).join();
+        propose(own -> List.of(1L, 2L, 3L).forEach(key -> own.rows.put(key, 10 - key)))
+                .join();
     }
 
     @AfterEach
@@ -104,8 +105,8 @@ class IndexesOnANodeTest {
 
     private void assertOnlyTheIndexIsUnreadable() {
         TableIndex<Long, Long> index = machine.byValue.with(9);
-        List<Runnable> reads = List.of(
-                index::isEmpty, index::first, index::iterator, index::keys, () -> index.page("", 1));
+        List<Runnable> reads =
+                List.of(index::isEmpty, index::first, index::iterator, index::keys, () -> index.page("", 1));
         reads.forEach(read -> assertThatIllegalStateException()
                 .isThrownBy(read::run)
                 .withMessageStartingWith("index by-value of table rows has no key for row 4")
@@ -142,7 +143,8 @@ class IndexesOnANodeTest {
     void commandThatReadsTheBlockedIndexStopsTheNodeAndACorrectedBuildReplaysIt() {
         propose(own -> own.rows.put(4L, 0L)).join();
 
-        var unused = propose(own -> own.rows.put(5L, own.byValue.first().orElseThrow().getKey()));
+        var unused = propose(
+                own -> own.rows.put(5L, own.byValue.first().orElseThrow().getKey()));
 
         assertThatThrownBy(node.terminated()::join).hasStackTraceContaining("has no key for row 4");
         restart(CORRECTED);
@@ -168,7 +170,8 @@ class IndexesOnANodeTest {
             awaitStep(2);
         });
         await().until(() -> machine.rows.size() == 2);
-        FutureTask<List<Long>> read = new FutureTask<>(() -> machine.byValue.page("", 5).values());
+        FutureTask<List<Long>> read =
+                new FutureTask<>(() -> machine.byValue.page("", 5).values());
         Thread reader = new Thread(read);
         reader.start();
         await().until(() -> reader.getState() == Thread.State.TIMED_WAITING);
@@ -181,7 +184,8 @@ class IndexesOnANodeTest {
 
     @Test
     void streamThatAReadHasReturnedKeepsItsRows() {
-        Stream<Long> values = node.read(ReadPolicy.LINEARIZABLE, () -> machine.byValue.stream().map(row -> row.getValue()))
+        Stream<Long> values = node.read(
+                        ReadPolicy.LINEARIZABLE, () -> machine.byValue.stream().map(row -> row.getValue()))
                 .join();
 
         propose(own -> own.byValue.keys().forEach(own.rows::remove)).join();

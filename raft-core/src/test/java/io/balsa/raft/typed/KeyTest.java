@@ -82,7 +82,8 @@ class KeyTest {
     void equivalentPartsGiveEqualKeys() {
         Key key = Key.of(7L, 7L, 7L, "MONDAY", "a", null, "b", "c");
 
-        assertThat(Key.of(7, (short) 7, (byte) 7, DayOfWeek.MONDAY, Optional.of("a"), Optional.empty(), Key.of("b", "c")))
+        assertThat(Key.of(
+                        7, (short) 7, (byte) 7, DayOfWeek.MONDAY, Optional.of("a"), Optional.empty(), Key.of("b", "c")))
                 .isEqualTo(key)
                 .hasSameHashCodeAs(key);
         assertThat(Key.of("a", (Object[]) null).parts()).containsExactly("a", null);
@@ -128,9 +129,25 @@ class KeyTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "", "00", "82", "e1", "f0", "98", "99 0001", "96 ffff", "9f 8000000000000000", "a0 61", "a0 0103 00",
-                "a0 c181 00", "a0 f09f9880 00", "a1 00", "b0 01", "c0 00", "d0 8000000000000000 3b9aca00",
-                "d0 ffffffffffffffff 7fffffff", "80 ff"
+                "",
+                "00",
+                "82",
+                "e1",
+                "f0",
+                "98",
+                "99 0001",
+                "96 ffff",
+                "9f 8000000000000000",
+                "a0 61",
+                "a0 0103 00",
+                "a0 c181 00",
+                "a0 f09f9880 00",
+                "a1 00",
+                "b0 01",
+                "c0 00",
+                "d0 8000000000000000 3b9aca00",
+                "d0 ffffffffffffffff 7fffffff",
+                "80 ff"
             })
     void bytesThatNoKeyHasAreRefused(String bytes) {
         assertThatIllegalArgumentException().isThrownBy(() -> Key.codec().decode(hex(bytes)));

@@ -83,7 +83,11 @@ class AddressSpellingsTest {
                 () -> host.create(1, List.of(Member.of(1, address))).join(),
                 () -> RaftEndpoint.builder(node).listen(address),
                 () -> RaftEndpoint.builder(node).advertise(address),
-                () -> RaftClient.builder().cluster("shop").seeds(address).build().close(),
+                () -> RaftClient.builder()
+                        .cluster("shop")
+                        .seeds(address)
+                        .build()
+                        .close(),
                 () -> Peers.parse("1=" + address));
 
         for (ThrowingCallable entryPoint : entryPoints) {

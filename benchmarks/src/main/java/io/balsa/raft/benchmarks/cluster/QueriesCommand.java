@@ -124,7 +124,8 @@ public final class QueriesCommand implements Callable<Integer> {
         return 0;
     }
 
-    private ProcessGroup open(Workplace workplace, Store store, Contender contender, String label) throws IOException, InterruptedException {
+    private ProcessGroup open(Workplace workplace, Store store, Contender contender, String label)
+            throws IOException, InterruptedException {
         Set<NodeOption> options = EnumSet.of(NodeOption.SCANS, NodeOption.LEASE_READS, store.orders);
         if (label.equals(VIEWS)) {
             options.add(NodeOption.VIEWS);

@@ -80,7 +80,8 @@ public final class IndexesCommand implements Callable<Integer> {
         if (answers.size() != 1) {
             throw new IllegalStateException("the subjects find different numbers of orders: " + answers);
         }
-        List<String> subjects = Stream.of(Indexes.values()).map(Indexes::toString).toList();
+        List<String> subjects =
+                Stream.of(Indexes.values()).map(Indexes::toString).toList();
         new Report(subjects, Optional.of(Indexes.HAND_KEPT.toString()), COMPARED, results.measurements())
                 .publish(json, Map.of("command", "indexes"));
         return 0;

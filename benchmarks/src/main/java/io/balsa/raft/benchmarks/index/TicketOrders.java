@@ -136,7 +136,8 @@ final class TicketOrders extends TypedStateMachine<TicketOrders.Writes, Long, St
         Order old = orders.get(id).orElseThrow();
         Status status = newStatus == null ? old.status() : newStatus;
         orders.put(
-                id, new Order(old.customer(), old.event(), status, old.seat(), old.cents() + moreCents, old.placedAt()));
+                id,
+                new Order(old.customer(), old.event(), status, old.seat(), old.cents() + moreCents, old.placedAt()));
         if (keepsByHand && status != old.status()) {
             eventRows.remove(new ByEvent(old.event(), old.status(), id));
             eventRows.put(new ByEvent(old.event(), status, id), "");
@@ -166,7 +167,8 @@ final class TicketOrders extends TypedStateMachine<TicketOrders.Writes, Long, St
                     .count();
         }
         return orders.range().stream()
-                .filter(row -> row.getValue().event().equals(event) && row.getValue().status() == Status.PAID)
+                .filter(row ->
+                        row.getValue().event().equals(event) && row.getValue().status() == Status.PAID)
                 .count();
     }
 

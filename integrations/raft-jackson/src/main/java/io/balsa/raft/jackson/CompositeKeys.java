@@ -21,8 +21,9 @@ import tools.jackson.databind.module.SimpleModule;
 /** Maps a {@link Key} to the array of its parts, and as a map's key to the text of that array. Logs hold both, so they must never change. */
 final class CompositeKeys {
 
-    private static final String FORM = "a Key is an array of one or more strings, whole numbers, booleans, nulls, or objects"
-            + " with one string named uuid, instant or base64";
+    private static final String FORM =
+            "a Key is an array of one or more strings, whole numbers, booleans, nulls, or objects"
+                    + " with one string named uuid, instant or base64";
 
     private CompositeKeys() {}
 

@@ -36,7 +36,8 @@ final class Pages extends JacksonModule {
         }
 
         Page<K, V> toPage() {
-            return new Page<>(rows.stream().map(row -> Map.entry(row.key, row.value)).toList(), cursor, hasMore);
+            return new Page<>(
+                    rows.stream().map(row -> Map.entry(row.key, row.value)).toList(), cursor, hasMore);
         }
     }
 
@@ -49,7 +50,8 @@ final class Pages extends JacksonModule {
     }
 
     private static JavaType formOf(JavaType page, TypeFactory types) {
-        return types.constructParametricType(Form.class, page.containedTypeOrUnknown(0), page.containedTypeOrUnknown(1));
+        return types.constructParametricType(
+                Form.class, page.containedTypeOrUnknown(0), page.containedTypeOrUnknown(1));
     }
 
     @Override
@@ -89,7 +91,8 @@ final class Pages extends JacksonModule {
                 public Page<?, ?> deserialize(JsonParser in, DeserializationContext context) {
                     Form<?, ?> read = context.readValue(in, form);
                     if (read.rows == null
-                            || read.rows.stream().anyMatch(row -> row == null || row.key == null || row.value == null)) {
+                            || read.rows.stream()
+                                    .anyMatch(row -> row == null || row.key == null || row.value == null)) {
                         return context.reportInputMismatch(type, "a Page needs rows, each with a key and a value");
                     }
                     return read.toPage();

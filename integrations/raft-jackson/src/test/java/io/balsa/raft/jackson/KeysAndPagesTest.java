@@ -40,7 +40,8 @@ class KeysAndPagesTest {
         }
     }
 
-    record Keys(Key one, Key again, Optional<Key> maybe, Set<Key> set, Map<Key, Long> map, SortedMap<Key, Key> sorted) {}
+    record Keys(
+            Key one, Key again, Optional<Key> maybe, Set<Key> set, Map<Key, Long> map, SortedMap<Key, Key> sorted) {}
 
     record Paged(Page<Long, Order> orders, Page<Key, List<Order>> blobs, List<Page<Name, Long>> names) {}
 
@@ -84,7 +85,8 @@ class KeysAndPagesTest {
         assertSurvives(
                 Paged.class,
                 new Paged(
-                        new Page<>(List.of(Map.entry(9L, order), Map.entry(1L, order), Map.entry(9L, order)), "c", true),
+                        new Page<>(
+                                List.of(Map.entry(9L, order), Map.entry(1L, order), Map.entry(9L, order)), "c", true),
                         new Page<>(List.of(Map.entry(EXTREMES, List.of(order))), "", false),
                         List.of(
                                 new Page<>(List.of(Map.entry(new Name("a"), 1L)), "d", false),
@@ -94,7 +96,8 @@ class KeysAndPagesTest {
     @Test
     void theJsonOfKeysAndPagesNeverChanges() {
         Codec<Page<Key, Map<Key, Long>>> codec = JacksonCodec.canonical(new TypeReference<>() {});
-        Page<Key, Map<Key, Long>> page = new Page<>(List.of(Map.entry(ALL_KINDS, Map.of(Key.of("a", 2), 3L))), "c", true);
+        Page<Key, Map<Key, Long>> page =
+                new Page<>(List.of(Map.entry(ALL_KINDS, Map.of(Key.of("a", 2), 3L))), "c", true);
         String json = """
                 {"rows":[{"key":["1",1,true,null,{"uuid":"00000000-0000-0000-0000-000000000001"},\
                 {"instant":"1970-01-01T00:00:00Z"},{"base64":"/w=="}],"value":{"[\\"a\\",2]":3}}],"cursor":"c","hasMore":true}""";
@@ -123,7 +126,8 @@ class KeysAndPagesTest {
         Codec<Map<Key, Long>> maps = JacksonCodec.of(new TypeReference<>() {});
         String map = "{\"" + json.replace("\"", "\\\"") + "\":1}";
 
-        assertThatIllegalArgumentException().isThrownBy(() -> JacksonCodec.of(Key.class).decode(json.getBytes(UTF_8)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> JacksonCodec.of(Key.class).decode(json.getBytes(UTF_8)));
         assertThatIllegalArgumentException().isThrownBy(() -> maps.decode(map.getBytes(UTF_8)));
     }
 
@@ -149,7 +153,8 @@ class KeysAndPagesTest {
         Page<Long, Untyped> page = new Page<>(List.of(Map.entry(1L, new Untyped(new Name("a")))), "", false);
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Call.of(Call.Kind.CAPTURE, Call.ofCommand(7).format(), 1).run(() -> codec.encode(page)))
+                .isThrownBy(() -> Call.of(Call.Kind.CAPTURE, Call.ofCommand(7).format(), 1)
+                        .run(() -> codec.encode(page)))
                 .withMessageContaining("would come back");
     }
 }

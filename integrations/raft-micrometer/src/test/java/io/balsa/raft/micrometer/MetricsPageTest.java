@@ -92,9 +92,11 @@ class MetricsPageTest {
                 .assertRows(rowsOf(samples.stream()).stream()
                         .filter(row -> row.contains("_table_"))
                         .toList());
-        assertThat(samples.stream().flatMap(sample -> sample.series().stream()
-                        .filter(series -> series.name().contains("_table_"))
-                        .map(series -> series.name() + new TreeMap<>(series.labels()) + sample.valueOr(series, -1))))
+        assertThat(samples.stream()
+                        .flatMap(sample -> sample.series().stream()
+                                .filter(series -> series.name().contains("_table_"))
+                                .map(series ->
+                                        series.name() + new TreeMap<>(series.labels()) + sample.valueOr(series, -1))))
                 .containsExactlyInAnyOrder(
                         "raft_table_rows{table=words}1.0",
                         "raft_table_index_rows{index=by-letter, table=words}3.0",

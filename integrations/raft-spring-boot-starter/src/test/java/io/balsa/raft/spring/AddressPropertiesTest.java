@@ -43,7 +43,8 @@ class AddressPropertiesTest {
     @MethodSource("io.balsa.raft.fixtures.Spellings#invalid")
     @DisplayName("refuse what the builders refuse")
     void refuse(String spelling) throws IOException {
-        application(spelling).run(context -> assertThat(context).getFailure().hasMessageContaining("is not an address"));
+        application(spelling)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("is not an address"));
     }
 
     private ApplicationContextRunner application(String spelling) throws IOException {

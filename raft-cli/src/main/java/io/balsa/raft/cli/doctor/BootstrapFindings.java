@@ -78,7 +78,8 @@ record BootstrapFindings(GroupFindings groups, int silent, boolean selfManaged) 
                 + ids + ", which do not vote, have a copy. "
                 + (absent.isEmpty()
                         ? ""
-                        : "Nodes " + absent + " did not answer and may have more: if you can, start them or let them finish starting, name them"
+                        : "Nodes " + absent
+                                + " did not answer and may have more: if you can, start them or let them finish starting, name them"
                                 + " in --cluster and run 'doctor' again. ")
                 + (groups.hosted() ? "If the group was ended, destroy those replicas. " : "")
                 + "The best survivor is node " + best.host() + ", with " + best.lastIndex() + " entries. If no lost"

@@ -471,7 +471,8 @@ public final class Doctor {
                 : found(
                         Finding.SERVER_DOWN,
                         "the cluster works, but " + missing() + " of the voters " + voters + " do not answer: "
-                                + policy.map(PolicyFindings::downAdvice).orElse("start them, or wait if they are starting")
+                                + policy.map(PolicyFindings::downAdvice)
+                                        .orElse("start them, or wait if they are starting")
                                 + unasked());
     }
 

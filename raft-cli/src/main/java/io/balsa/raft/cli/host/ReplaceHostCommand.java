@@ -55,7 +55,8 @@ final class ReplaceHostCommand extends BulkCommand {
                 HostClient successor = hosts.require(newId);
                 Collection<GroupView> views = hosts.groups().values();
                 List<Replica> groups = views.stream().map(GroupView::current).toList();
-                List<Replica> remaining = groups.stream().filter(this::isUnfinished).toList();
+                List<Replica> remaining =
+                        groups.stream().filter(this::isUnfinished).toList();
                 if (affected.isEmpty()) {
                     check(groups, hosts.running().keySet());
                 }
@@ -72,7 +73,8 @@ final class ReplaceHostCommand extends BulkCommand {
                                 > 0) {
                     return finish(hosts, groups, affected.size() - remaining.size());
                 }
-                wait.explain("group " + remaining.get(0).group() + " needs a leader, and host " + newId + " to catch up");
+                wait.explain(
+                        "group " + remaining.get(0).group() + " needs a leader, and host " + newId + " to catch up");
                 for (GroupView view : views) {
                     if (isUnfinished(view.current())) {
                         if (view.on(newId).isEmpty()) {

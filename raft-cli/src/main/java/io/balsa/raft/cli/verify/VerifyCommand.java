@@ -77,7 +77,8 @@ public final class VerifyCommand extends Subcommand {
             return groups.stream()
                     .map(group -> {
                         try (Waits.Wait wait = options.waits().begin()) {
-                            wait.explain("the replicas of group " + group.id() + " must reach one index and hash their state");
+                            wait.explain("the replicas of group " + group.id()
+                                    + " must reach one index and hash their state");
                             return new Comparison(group, client, threads, deadlineNanos).run();
                         }
                     })

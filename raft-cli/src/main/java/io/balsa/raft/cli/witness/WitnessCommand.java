@@ -86,8 +86,8 @@ public final class WitnessCommand extends Subcommand {
                 listeners.transport().silenceTimeout(config.electionTimeout()).build();
         try (RaftNode node =
                 builder(members).config(config).transport(transport).build()) {
-            RaftEndpoint.Builder clients = WitnessRoutes.addTo(listeners.endpoint(node, members), node)
-                    .links(transport::links);
+            RaftEndpoint.Builder clients =
+                    WitnessRoutes.addTo(listeners.endpoint(node, members), node).links(transport::links);
             listeners.requireFreeClientPort();
             Runtime.getRuntime().addShutdownHook(new Thread(node::close, "witness-shutdown"));
             node.start(); // first, or the endpoint would report term 0 until the store is open

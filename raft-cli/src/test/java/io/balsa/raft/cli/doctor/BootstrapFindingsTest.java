@@ -98,7 +98,9 @@ class BootstrapFindingsTest {
         Diagnosis diagnosis = doctor(1, unconfirmed(1), unconfirmed(2)).diagnose();
 
         assertThat(diagnosis.finding()).isEqualTo(Finding.NO_QUORUM);
-        assertThat(diagnosis.sentence()).contains("start [3], or wait if they are starting").doesNotContain("lost");
+        assertThat(diagnosis.sentence())
+                .contains("start [3], or wait if they are starting")
+                .doesNotContain("lost");
     }
 
     @Test

@@ -142,7 +142,8 @@ class TableCommandsTest {
     @Test
     void printsThePartsOfACompositeKeyBesideItsBytes() throws IOException {
         shop.parts.put(Key.of("a", 1), "1");
-        shop.parts.put(Key.of("b\u009b\ud800\ud83d\ude00", true, null, new UUID(0, 1), Instant.EPOCH, new byte[] {-1}), "2");
+        shop.parts.put(
+                Key.of("b\u009b\ud800\ud83d\ude00", true, null, new UUID(0, 1), Instant.EPOCH, new byte[] {-1}), "2");
         shop.raw.put(0x8080808080808080L, new byte[0]); // also the bytes of eight booleans
         store(false, shop.snapshot().orElseThrow());
 
@@ -189,7 +190,8 @@ class TableCommandsTest {
         shop.items.put("apple", "[".repeat(1 << 20));
         store(true, shop.snapshot().orElseThrow());
 
-        assertThat(run(1, "rows --table items --data DIR/store")).containsExactly("{\"key\":12,\"value\":" + deep + "}");
+        assertThat(run(1, "rows --table items --data DIR/store"))
+                .containsExactly("{\"key\":12,\"value\":" + deep + "}");
         assertThat(err.toString())
                 .contains("row 2 of table 'items'", "nested more than 100000 levels", "--values text")
                 .hasLineCount(1);

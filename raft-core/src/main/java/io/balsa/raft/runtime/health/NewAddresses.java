@@ -74,8 +74,8 @@ public record NewAddresses(boolean apply) {
                 steps.add(new MembershipChange.Add(spelled, add.asVoter()));
             } else if (step instanceof MembershipChange.Alter alter
                     && ownSpelling(alter.member(), inEffect).isEmpty()) {
-                steps.add(new MembershipChange.Alter(
-                        alter.member().withAddress(claim(alter.member(), known, staying))));
+                steps.add(
+                        new MembershipChange.Alter(alter.member().withAddress(claim(alter.member(), known, staying))));
             } else {
                 steps.add(step);
             }

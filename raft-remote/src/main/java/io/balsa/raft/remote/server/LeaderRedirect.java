@@ -25,7 +25,8 @@ public record LeaderRedirect(RaftNode node) implements Route.Handler {
         }
         HttpURI uri = ((JettyExchange) request.exchange()).request().getHttpURI();
         String target = uri.getPathQuery();
-        // A header cannot carry other characters, and a client that follows it would drop a fragment and resolve dot segments.
+        // A header cannot carry other characters, and a client that follows it would drop a fragment and resolve dot
+        // segments.
         if (uri.getFragment() != null || !target.chars().allMatch(character -> character > ' ' && character <= '~')) {
             return Response.error(400, "the URL is malformed: percent-encode '#' and all but printable ASCII");
         }

@@ -101,7 +101,8 @@ final class CopyRules {
         }
         Membership membership = leader.electorate().membership();
         boolean witnessIsShort = followers.stream()
-                .anyMatch(peer -> peer.readiness() == Readiness.DISK_FULL && views.apply(peer.id()).store().isWitness);
+                .anyMatch(peer -> peer.readiness() == Readiness.DISK_FULL
+                        && views.apply(peer.id()).store().isWitness);
         Predicate<NodeId> isCopy =
                 id -> !storeOf(membership, id).isWitness && !lacks(membership, id, index, leader.log.hashAt(index));
         if (witnessIsShort && Quorums.isQuorum(membership, isCopy)) {

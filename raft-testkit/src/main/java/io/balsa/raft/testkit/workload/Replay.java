@@ -64,7 +64,8 @@ final class Replay<M extends StateMachine> {
                         Upgrade.OLD_BUILD, Upgrade.OLD_BUILD, Upgrade.NEW_BUILD, Upgrade.NEW_BUILD)
                 .map(build -> machines.instanceOf(build).machine())
                 .toList();
-        List<IndexUses> uses = Stream.generate(IndexUses::new).limit(replicas.size()).toList();
+        List<IndexUses> uses =
+                Stream.generate(IndexUses::new).limit(replicas.size()).toList();
         for (AppliedCommands.Entry entry : entries) {
             List<Reply> replies = IntStream.range(0, replicas.size())
                     .mapToObj(i -> replayWatched(entry, replicas.get(i), uses.get(i)))
@@ -77,7 +78,8 @@ final class Replay<M extends StateMachine> {
             boolean arePure = uses.get(0).wroteLike(uses.get(1)) && uses.get(2).wroteLike(uses.get(3));
             Optional<String> changedIndex = arePure ? uses.get(2).changeFrom(uses.get(0)) : Optional.empty();
             if (changedIndex.isPresent()) {
-                return Optional.of(new Difference(Optional.of(entry), /* onlyStatesDiffer= */ true, changedIndex.get()));
+                return Optional.of(
+                        new Difference(Optional.of(entry), /* onlyStatesDiffer= */ true, changedIndex.get()));
             } else if (!ofOld.equals(ofNew)) {
                 return Optional.of(new Difference(
                         Optional.of(entry),

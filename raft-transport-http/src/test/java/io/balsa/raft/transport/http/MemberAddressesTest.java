@@ -55,7 +55,8 @@ class MemberAddressesTest {
         String first = "127.0.0.1:" + ports.get(0);
         String second = "127.0.0.1:" + ports.get(1);
         nodes.start(http(1, first).member(1, first).member(2, second).explicitBootstrap());
-        nodes.start(http(2, second).member(1, "http://" + first)
+        nodes.start(http(2, second)
+                .member(1, "http://" + first)
                 .member(2, "HTTP://" + second + "/")
                 .explicitBootstrap());
 
@@ -128,10 +129,12 @@ class MemberAddressesTest {
             nodes.start(pair(id, "a:1", "b:1").member(3, mistake).explicitBootstrap());
         }
         nodes.get(1).membership().bootstrap().join();
-        await().until(() -> nodes.get(3).health().ready() && nodes.get(2).health().ready());
+        await().until(() ->
+                nodes.get(3).health().ready() && nodes.get(2).health().ready());
         nodes.stop(3);
         MemoryStorage store = new MemoryStorage();
-        RaftNode emptied = nodes.add(pair(3, "a:1", "b:1").member(3, mistake).storage(store).transport(sockets()));
+        RaftNode emptied = nodes.add(
+                pair(3, "a:1", "b:1").member(3, mistake).storage(store).transport(sockets()));
         assertThatThrownBy(emptied::start).hasMessageContainingAll("correct the list", "running cluster", "--join");
         nodes.stop(3);
 
@@ -155,7 +158,8 @@ class MemberAddressesTest {
         assertInUse(admin.addLearner(3, "127.0.0.1:2"));
         assertInUse(admin.changeAddress(2, "localhost:1"));
         admin.changeAddress(2, "127.0.0.1:2").join();
-        MembershipChange replace = MembershipChange.begin().remove(NodeId.of(2)).addLearner(Member.of(3, "localhost:2"));
+        MembershipChange replace =
+                MembershipChange.begin().remove(NodeId.of(2)).addLearner(Member.of(3, "localhost:2"));
         assertThat(admin.change(replace).join().members().values())
                 .extracting(Member::address)
                 .containsExactly("127.0.0.1:1", "localhost:2");

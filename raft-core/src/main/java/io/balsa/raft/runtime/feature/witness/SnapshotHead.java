@@ -101,7 +101,9 @@ final class SnapshotHead implements AutoCloseable {
         sectionEnd = body.position() + length;
         switch (id) {
             case ReplicatedState.SESSIONS ->
-                body.read(inSection(SessionSection.HEAD_BYTES), head -> skipSessions(SessionSection.sessionsAfter(head), 0));
+                body.read(
+                        inSection(SessionSection.HEAD_BYTES),
+                        head -> skipSessions(SessionSection.sessionsAfter(head), 0));
             case ReplicatedState.HASHES -> body.skip(length, none -> nextSection());
             default -> keep(id, length);
         }

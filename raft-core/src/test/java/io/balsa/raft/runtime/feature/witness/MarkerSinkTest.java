@@ -227,7 +227,12 @@ class MarkerSinkTest {
             out.putLong(1).putLong(id + 1).putLong(1).putLong(7).putInt(-1);
             out.putLong(2).putLong(id + 2).putLong(1).putLong(7).putInt(0x8000_0005);
             random.nextBytes(result);
-            out.putLong(3).putLong(id + 3).putLong(1).putLong(7).putInt(resultBytes).put(result);
+            out.putLong(3)
+                    .putLong(id + 3)
+                    .putLong(1)
+                    .putLong(7)
+                    .putInt(resultBytes)
+                    .put(result);
         }
         return out.array();
     }

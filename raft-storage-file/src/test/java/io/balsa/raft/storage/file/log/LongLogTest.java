@@ -214,21 +214,25 @@ class LongLogTest {
 
     private List<SegmentHeader> segments() throws IOException {
         List<SegmentHeader> segments = new ArrayList<>();
-        for (String name : disk.list().stream().filter(FileNames::isSegment).sorted().toList()) {
+        for (String name :
+                disk.list().stream().filter(FileNames::isSegment).sorted().toList()) {
             segments.add(SegmentHeader.read(disk, name).orElseThrow());
         }
         return segments;
     }
 
     private FileStorage openOnDisk(int segmentBytes) {
-        FileStorage storage = FileStorage.builder(disk).segmentBytes(segmentBytes).build();
+        FileStorage storage =
+                FileStorage.builder(disk).segmentBytes(segmentBytes).build();
         Samples.open(storage);
         storage.writeHardState(Samples.voted(1, 1));
         return storage;
     }
 
     private static FileStorage openIn(Path directory) {
-        FileStorage storage = FileStorage.builder(new NioDisk(directory)).segmentBytes(4 << 20).build();
+        FileStorage storage = FileStorage.builder(new NioDisk(directory))
+                .segmentBytes(4 << 20)
+                .build();
         Samples.open(storage);
         return storage;
     }

@@ -45,7 +45,8 @@ final class Backlog extends Journal {
             LogPosition last = storage.open(identity, members).last();
             for (long number = 0; number < count; number++) {
                 byte[] command = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
-                storage.append(EntryRun.of(last.index() + 1 + number, last.term(), EntryKind.COMMAND, List.of(command)));
+                storage.append(
+                        EntryRun.of(last.index() + 1 + number, last.term(), EntryKind.COMMAND, List.of(command)));
                 if (number % COMMANDS_PER_SYNC == 0) {
                     storage.sync();
                 }
@@ -80,7 +81,10 @@ final class Backlog extends Journal {
 
     @Override
     public Optional<SnapshotWriter> snapshot() {
-        byte[] state = ByteBuffer.allocate(Integer.BYTES + Long.BYTES).putInt(commands).putLong(numbered).array();
+        byte[] state = ByteBuffer.allocate(Integer.BYTES + Long.BYTES)
+                .putInt(commands)
+                .putLong(numbered)
+                .array();
         return Optional.of(out -> out.write(state));
     }
 

@@ -48,9 +48,9 @@ final class WitnessScenario {
     private final List<String> acknowledged = new ArrayList<>();
 
     WitnessScenario(long seed, Optional<Trace> trace, Coverage coverage) {
-        Plan plan = Plan.scripted(seed, config -> config.maxCommandBytes(1 << 10)
-                .maxBatchBytes(1 << 10)
-                .maxInflightBytes(WINDOW_BYTES));
+        Plan plan = Plan.scripted(
+                seed,
+                config -> config.maxCommandBytes(1 << 10).maxBatchBytes(1 << 10).maxInflightBytes(WINDOW_BYTES));
         Set<Trait> traits = new TreeSet<>(plan.traits());
         traits.add(Trait.WITNESS);
         script = new ScriptedRun(plan.withTraits(traits), trace);
