@@ -15,7 +15,6 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.StorageException;
-import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.storage.file.StoreInspection;
 import io.balsa.raft.storage.file.StoreReport;
 import io.balsa.raft.text.DataPath;
@@ -247,10 +246,18 @@ final class LogSnapshotCommand extends Subcommand {
             }
         }
 
-        final ExportedSnapshot seed() throws CommandFailure {
+        final void requireFile() throws CommandFailure {
             if (!Files.isRegularFile(file)) {
                 throw new CommandFailure(ExitCode.USAGE, "there is no file " + file);
             }
+        }
+
+        final ExportedSnapshot seed() throws CommandFailure {
+            return seed((identity, snapshot, contents) -> group.store(data).seed(identity, snapshot, contents));
+        }
+
+        final ExportedSnapshot seed(Seed.Target store) throws CommandFailure {
+            requireFile();
             requireDirectory();
             if (group.id().isPresent()) {
                 if (cluster == null) {
@@ -259,21 +266,27 @@ final class LogSnapshotCommand extends Subcommand {
                 }
                 String hostCluster = cluster;
                 ExportedSnapshot source = Seed.createStore(
-                        exported -> hostCluster, NodeId.of(id), file, group.store(data), progress.start(spec));
+                        exported -> hostCluster, NodeId.of(id), file, store, progress.start(spec));
                 return new ExportedSnapshot(
                         NodeIdentity.groupName(hostCluster, group.id().get()), source.info());
             }
             return Seed.createStore(
-                    Optional.ofNullable(cluster), NodeId.of(id), file, new NioDisk(data), progress.start(spec));
+                    Optional.ofNullable(cluster), NodeId.of(id), file, store, progress.start(spec));
         }
 
         final void print(ExportedSnapshot planted, List<String> advice) {
+            print(planted, advice, Map.of());
+        }
+
+        final void print(ExportedSnapshot planted, List<String> advice, Map<String, Object> moreFields) {
+            Map<String, @Nullable Object> fields = json(planted.cluster(), planted.info());
+            fields.putAll(moreFields);
             List<String> lines = new ArrayList<>(advice);
             lines.add(
                     0,
                     "node " + id + " of cluster '" + planted.cluster() + "' starts from the "
                             + sentence(planted.info()));
-            output().print(json(planted.cluster(), planted.info()), lines);
+            output().print(fields, lines);
         }
     }
 }

@@ -9,8 +9,12 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.storage.StorageException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -35,10 +39,24 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
             description = "With --all-groups: restore the intact groups of an incomplete or corrupt backup.")
     private boolean allowIncomplete;
 
+    @Option(
+            names = "--replay",
+            paramLabel = "DIR",
+            description = "Add the later entries from the data directory of any node of the old cluster, a witness"
+                    + " included. If it is interrupted, repeat it.")
+    private @Nullable Path survivor;
+
+    @Option(names = "--to-index", paramLabel = "INDEX", description = "Replay up to and including this entry.")
+    private @Nullable Long toIndex;
+
     @Override
     public Integer call() throws CommandFailure {
         Member self = SoleMember.of(id, address);
-        if (allGroups) {
+        if (survivor != null) {
+            replay(self, List.of(survivor));
+        } else if (toIndex != null) {
+            throw new CommandFailure(ExitCode.USAGE, "--to-index needs --replay");
+        } else if (allGroups) {
             restoreAll(self);
         } else if (allowIncomplete) {
             throw new CommandFailure(ExitCode.USAGE, "--allow-incomplete needs --all-groups");
@@ -58,6 +76,25 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
         requireDirectory();
         Tolerance tolerance = allowIncomplete ? Tolerance.RESTORE_INTACT_GROUPS : Tolerance.REFUSE;
         new ClusterRestore(file, tolerance, output()).run(data, self, Optional.ofNullable(cluster));
+    }
+
+    /** Restores the backup and the entries after it, which these directories hold in this order. */
+    private void replay(Member self, List<Path> logs) throws CommandFailure {
+        if (allGroups || allowIncomplete || group.id().isPresent()) {
+            throw new CommandFailure(ExitCode.USAGE, Replay.NO_HOSTS);
+        }
+        requireFile();
+        try (Replay replay = new Replay(file, toIndex)) {
+            for (Path log : logs) {
+                replay.continueWith(log);
+            }
+            replay.requireTarget();
+            ExportedSnapshot backup = seed((identity, snapshot, contents) ->
+                    group.store(data).replay(identity, self.address(), snapshot, contents, replay));
+            List<String> lines = new ArrayList<>(replay.summary());
+            lines.addAll(ClusterRestore.advice(false));
+            print(backup, lines, Map.of("replay", replay.json()));
+        }
     }
 
     private void restoreOne(Membership alone) throws CommandFailure {

@@ -4,7 +4,7 @@ import io.balsa.raft.ExportedSnapshot;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.file.OfflineStore;
 import io.balsa.raft.storage.file.StoreInspection;
 import java.io.BufferedInputStream;
@@ -21,6 +21,11 @@ final class Seed {
 
     private Seed() {}
 
+    /** Writes the new store, as {@link OfflineStore#seed} does. */
+    interface Target {
+        void seed(NodeIdentity identity, SnapshotInfo snapshot, InputStream contents);
+    }
+
     /**
      * Creates a store in an empty directory from the snapshot in {@code file}.
      *
@@ -31,7 +36,7 @@ final class Seed {
      * @throws io.balsa.raft.storage.StorageException if there is a store already, or the file is damaged
      */
     static ExportedSnapshot createStore(
-            Optional<String> cluster, NodeId node, Path file, Disk disk, StoreInspection.Progress progress)
+            Optional<String> cluster, NodeId node, Path file, Target store, StoreInspection.Progress progress)
             throws CommandFailure {
         ClusterChooser sameCluster = exported -> {
             if (cluster.isPresent() && !exported.cluster().equals(cluster.get())) {
@@ -40,7 +45,7 @@ final class Seed {
             }
             return exported.cluster();
         };
-        return createStore(sameCluster, node, file, OfflineStore.on(disk), progress);
+        return createStore(sameCluster, node, file, store, progress);
     }
 
     /** Chooses the cluster of the new store, or refuses the snapshot. */
@@ -49,7 +54,7 @@ final class Seed {
     }
 
     static ExportedSnapshot createStore(
-            ClusterChooser chooser, NodeId node, Path file, OfflineStore store, StoreInspection.Progress progress)
+            ClusterChooser chooser, NodeId node, Path file, Target store, StoreInspection.Progress progress)
             throws CommandFailure {
         try (InputStream in =
                 new BufferedInputStream(new Reporting(Files.size(file), Files.newInputStream(file), progress))) {

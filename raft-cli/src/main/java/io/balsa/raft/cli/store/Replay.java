@@ -1,0 +1,233 @@
+package io.balsa.raft.cli.store;
+
+import io.balsa.raft.ExportedSnapshot;
+import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.identity.History;
+import io.balsa.raft.runtime.snapshot.SnapshotContent;
+import io.balsa.raft.runtime.snapshot.SnapshotStreams;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotSource;
+import io.balsa.raft.storage.file.NioDisk;
+import io.balsa.raft.storage.file.OfflineStore;
+import io.balsa.raft.storage.file.StoreInspection;
+import io.balsa.raft.storage.file.StoreReport;
+import io.balsa.raft.storage.file.directory.SharedNames;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The entries that a restore adds to a backup (ADR 271). Every check is made before the restore writes anything. */
+final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
+
+    static final String NO_HOSTS = "the log of a host cannot be replayed; restore its backup without --replay";
+
+    /** A position in a log, with the levels and the history as of that entry. */
+    record Point(LogPosition last, GroupState group) {
+
+        static Point of(LogPosition last, InputStream snapshot) throws IOException {
+            try (SnapshotContent.Opened content = SnapshotContent.open(snapshot)) {
+                return new Point(last, ReplicatedState.parse(content.sections()).group());
+            }
+        }
+
+        static Point ofBackup(Path file) throws IOException {
+            try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+                return of(ExportedSnapshot.read(in).info().last(), in);
+            }
+        }
+
+        Point advance(StoreInspection store, long to) {
+            Point[] point = {this};
+            if (to > last.index()) {
+                store.runs(last.index() + 1, to, run -> point[0] = point[0].after(run));
+            }
+            return point[0];
+        }
+
+        private Point after(EntryRun run) {
+            GroupState state = group;
+            if (!GroupState.isUnchangedBy(run)) {
+                for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
+                    long previousTerm = index == run.firstIndex() ? last.term() : run.term();
+                    state = state.after(run, index, previousTerm).orElse(state);
+                }
+            }
+            return new Point(run.lastPosition(), state);
+        }
+    }
+
+    private record Part(Path directory, StoreInspection store, long from, long to) {}
+
+    private final List<StoreInspection> opened = new ArrayList<>();
+    private final List<Part> parts = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private final @Nullable Long target;
+    private Point end;
+    private long committed;
+    private long highestTerm;
+
+    Replay(Path backup, @Nullable Long target) throws CommandFailure {
+        this.target = target;
+        try {
+            end = Point.ofBackup(backup);
+        } catch (IOException e) {
+            throw new CommandFailure("the snapshot in " + backup + " cannot be used: " + LogSnapshotCommand.reasonOf(e));
+        }
+        committed = end.last.index();
+        if (target != null && target < committed) {
+            throw new CommandFailure("the backup already holds the entries up to " + committed + "; use an older one");
+        }
+    }
+
+    /** Adds the entries of this directory that follow those found so far. */
+    void continueWith(Path directory) throws CommandFailure {
+        try {
+            if (Files.isDirectory(directory) && new NioDisk(directory).list().stream().anyMatch(SharedNames::isStored)) {
+                throw new CommandFailure(directory + " is a host's directory: " + NO_HOSTS);
+            }
+            StoreInspection store = StoreInspection.of(directory);
+            opened.add(store);
+            add(directory, store);
+        } catch (IOException e) {
+            throw new CommandFailure("cannot read " + directory + ": " + LogSnapshotCommand.reasonOf(e));
+        }
+    }
+
+    private void add(Path directory, StoreInspection store) throws IOException, CommandFailure {
+        LogPosition recorded = store.commitRecord().committed(); // first, because a running node moves on
+        StoreReport report = store.overview(StoreInspection.Progress.NONE);
+        StoreReport.Log log = report.log();
+        long have = end.last.index();
+        long last = log.last().index();
+        if (!report.refusals().isEmpty() && (target == null || target > last)) {
+            throw new CommandFailure(report.refusals().get(0).getMessage() + "; use another node's directory"
+                    + (last > have ? ", or give --to-index " + last + " to accept the loss of any later entries" : ""));
+        }
+        if (log.base().index() > have) {
+            throw new CommandFailure("the entries " + (have + 1) + " to " + log.base().index() + " are missing: the log in "
+                    + directory + " begins after them; use a newer backup, an archive or another node's directory");
+        }
+        if (last < have) {
+            throw new CommandFailure("the log in " + directory + " ends at " + last
+                    + ", and so adds nothing to the entries up to " + have + "; leave it out");
+        }
+        Point known = newestSnapshot(directory, store, report);
+        requireSameHistory(directory, known.advance(store, have).group.history());
+        if (!holds(store, log, end.last)) {
+            throw new CommandFailure("the entry " + have + " in " + directory + " is not of term " + end.last.term()
+                    + ", so a later leader replaced that log; use another node's directory");
+        }
+        committed = Math.max(committed, Math.max(known.last.index(), holds(store, log, recorded) ? recorded.index() : 0));
+        highestTerm = Math.max(highestTerm, report.hardState().map(HardState::currentTerm).orElse(log.last().term()));
+        long to = target == null ? last : Math.min(last, target);
+        if (to > have) {
+            parts.add(new Part(directory, store, have + 1, to));
+            end = end.advance(store, to);
+        }
+        if (target == null && store.isInUse()) {
+            warnings.add(directory + " is in use, so it may have later entries");
+        }
+        if (target == null && !store.snapshots().stream().allMatch(at -> at.index() <= have || holds(store, log, at))) {
+            throw new CommandFailure("the log in " + directory + " does not reach that node's newest snapshot, so it lacks"
+                    + " committed entries; use another node's directory, or give --to-index " + Math.min(committed, last)
+                    + " to accept their loss");
+        }
+    }
+
+    private static boolean holds(StoreInspection store, StoreReport.Log log, LogPosition entry) {
+        boolean[] found = {entry.equals(log.base())};
+        if (entry.index() > log.base().index()) {
+            store.runs(entry.index(), entry.index(), run -> found[0] = run.term() == entry.term());
+        }
+        return found[0];
+    }
+
+    /** The newest snapshot that the log continues. */
+    private static Point newestSnapshot(Path directory, StoreInspection store, StoreReport report)
+            throws IOException, CommandFailure {
+        for (StoreReport.Snapshot snapshot : report.snapshots()) {
+            if (snapshot.info().isPresent() && holds(store, report.log(), snapshot.last())) {
+                try (SnapshotSource source = store.openSnapshot(snapshot.last())) {
+                    return Point.of(snapshot.last(), new SnapshotStreams.Input(source));
+                }
+            }
+        }
+        if (report.log().base().index() > 0) {
+            throw new CommandFailure("no intact snapshot in " + directory + " shows which history its log belongs to;"
+                    + " use another node's directory");
+        }
+        return new Point(LogPosition.ZERO, GroupState.BASELINE);
+    }
+
+    /** Equal positions prove equal logs only within one history. The other log may have been forced since. */
+    private void requireSameHistory(Path directory, History theirs) throws CommandFailure {
+        History ours = end.group.history();
+        if (!ours.exists()) {
+            throw new CommandFailure("the backup has no history id, so nothing shows that " + directory
+                    + " continues it; use a backup from library level 2 or above");
+        }
+        boolean forkedLater = theirs.forkFrom(ours)
+                .filter(shared -> shared.index() >= end.last.index())
+                .isPresent();
+        if (ours.id() != theirs.id() && !forkedLater) {
+            throw new CommandFailure(directory + " belongs to the history " + theirs + ", and the backup to " + ours
+                    + "; use a backup and a directory of the same cluster, with no restore between them");
+        }
+    }
+
+    void requireTarget() throws CommandFailure {
+        if (target != null && end.last.index() < target) {
+            throw new CommandFailure("the entries end at " + end.last.index() + ", before " + target);
+        }
+    }
+
+    @Override
+    public void forEachRun(Consumer<EntryRun> sink) {
+        parts.forEach(part -> part.store.runs(part.from, part.to, sink));
+    }
+
+    @Override
+    public long highestTerm() {
+        return highestTerm;
+    }
+
+    List<String> summary() {
+        List<String> lines = new ArrayList<>();
+        parts.forEach(part -> lines.add(
+                "it applies the entries " + part.from + " to " + part.to + " from " + part.directory + " when it starts"));
+        if (parts.isEmpty()) {
+            lines.add("the replay adds no entry to the backup");
+        }
+        if (committed < end.last.index()) {
+            lines.add("the entries " + (committed + 1) + " to " + end.last.index() + " are kept, though not known to be"
+                    + " committed: they may hold acknowledged writes; --to-index " + committed + " leaves them out");
+        }
+        lines.addAll(warnings);
+        return lines;
+    }
+
+    Map<String, Object> json() {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("lastIndex", end.last.index());
+        json.put("committedIndex", Math.min(committed, end.last.index()));
+        json.put("warnings", warnings);
+        return json;
+    }
+
+    @Override
+    public void close() {
+        opened.forEach(StoreInspection::close);
+    }
+}
