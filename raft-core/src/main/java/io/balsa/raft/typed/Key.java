@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * are unsigned. An {@code Optional} stands for its content, and a key for its parts. Null and an empty {@code Optional} are <em>absent</em>
  * parts, which sort last.
  */
+@SuppressWarnings("exports") // applications need not read the annotations
 public final class Key implements Comparable<Key> {
 
     private static final Codec<Key> CODEC =

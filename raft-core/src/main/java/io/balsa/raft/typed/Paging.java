@@ -35,15 +35,16 @@ record Paging<K extends Comparable<? super K>>(RowCodec<K, ?> codec, String orde
             return null;
         }
         try {
-            return decode(ByteBuffer.wrap(Base64.getUrlDecoder().decode(cursor)));
+            return decode(Base64.getUrlDecoder().decode(cursor));
         } catch (RuntimeException e) {
             throw new IllegalArgumentException("the cursor is not from a page of " + order, e);
         }
     }
 
     /** A client can compute the checksum, so the rest is not trusted either. */
-    private IndexEntry<K> decode(ByteBuffer in) {
-        if (in.getInt() != checksum(in.array()) || in.get() != VERSION) {
+    private IndexEntry<K> decode(byte[] cursor) {
+        ByteBuffer in = ByteBuffer.wrap(cursor);
+        if (in.getInt() != checksum(cursor) || in.get() != VERSION) {
             throw new IllegalArgumentException("wrong checksum or version");
         }
         int length = in.getInt();

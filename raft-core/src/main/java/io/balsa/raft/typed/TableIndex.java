@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the table's keys
  * @param <V> values
  */
+@SuppressWarnings("exports") // applications need not read the annotations
 public final class TableIndex<K extends Comparable<? super K>, V> implements Iterable<Map.Entry<K, V>> {
 
     private static final byte[] NO_PARTS = {};

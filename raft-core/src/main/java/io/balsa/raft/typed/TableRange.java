@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> keys, in their natural order
  * @param <V> values
  */
+@SuppressWarnings("exports") // applications need not read the annotations
 public final class TableRange<K extends Comparable<? super K>, V> implements Iterable<Map.Entry<K, V>> {
 
     private static final int CHARACTERISTICS = Spliterator.ORDERED | Spliterator.NONNULL;

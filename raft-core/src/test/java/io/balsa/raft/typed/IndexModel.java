@@ -12,7 +12,7 @@ final class IndexModel {
 
     private IndexModel() {}
 
-    record Id(String group, long number) {
+    record RowId(String group, long number) {
 
         List<Object> parts() {
             return List.of(group, number);
@@ -71,7 +71,7 @@ final class IndexModel {
             };
         }
 
-        List<List<Object>> keysOf(Id id, Row row) {
+        List<List<Object>> keysOf(RowId id, Row row) {
             return switch (this) {
                 case BY_OWNER -> List.of(Arrays.asList(row.owner, row.due));
                 case BY_DUE -> row.due == null ? List.of() : List.of(List.of(row.due));
@@ -86,7 +86,7 @@ final class IndexModel {
     }
 
     /** One key of one row. */
-    record Hit(List<Object> key, Id id, Row row) {}
+    record Hit(List<Object> key, RowId id, Row row) {}
 
     /** A bound for the first part that is not fixed. */
     record Limit(Kind kind, Object part) {
@@ -117,7 +117,7 @@ final class IndexModel {
             return new Selection(order, List.of(), List.of(), /* isReversed= */ false);
         }
 
-        List<Hit> in(Map<Id, Row> rows) {
+        List<Hit> in(Map<RowId, Row> rows) {
             List<Hit> hits = new ArrayList<>();
             rows.forEach((id, row) ->
                     order.keysOf(id, row).stream().filter(this::has).forEach(key -> hits.add(new Hit(key, id, row))));
@@ -126,7 +126,7 @@ final class IndexModel {
         }
 
         /** All hits if there is no last one. */
-        List<Hit> behind(Hit last, Map<Id, Row> rows) {
+        List<Hit> behind(Hit last, Map<RowId, Row> rows) {
             return in(rows).stream()
                     .filter(hit -> last == null || compare(hit, last) > 0)
                     .toList();

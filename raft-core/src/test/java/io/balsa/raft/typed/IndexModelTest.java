@@ -14,7 +14,7 @@ import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.typed.IndexModel.Hit;
-import io.balsa.raft.typed.IndexModel.Id;
+import io.balsa.raft.typed.IndexModel.RowId;
 import io.balsa.raft.typed.IndexModel.Limit;
 import io.balsa.raft.typed.IndexModel.Order;
 import io.balsa.raft.typed.IndexModel.Row;
@@ -128,7 +128,7 @@ class IndexModelTest {
     private final Machine withoutIndexes = new Machine(List.of());
     private final List<Runnable> writesWithoutIndexes = new ArrayList<>();
     private Machine machine = new Machine(DECLARED);
-    private Map<Id, Row> model = new HashMap<>();
+    private Map<RowId, Row> model = new HashMap<>();
     private int numbers;
 
     @ParameterizedTest
@@ -151,7 +151,7 @@ class IndexModelTest {
         assertThat(reached).containsExactly(Event.values());
     }
 
-    private static void check(Selection selection, Machine source, Map<Id, Row> rows) {
+    private static void check(Selection selection, Machine source, Map<RowId, Row> rows) {
         List<Map.Entry<Key, Row>> expected = entries(selection.in(rows));
         TableIndex<Key, Row> index = source.select(selection);
 
@@ -176,7 +176,7 @@ class IndexModelTest {
             withoutIndexes.command(() -> writesWithoutIndexes.forEach(Runnable::run));
             return;
         }
-        Map<Id, Row> before = new HashMap<>(model);
+        Map<RowId, Row> before = new HashMap<>(model);
         assertThrows(
                 CommandFailedException.class,
                 () -> machine.command(() -> {
@@ -189,7 +189,7 @@ class IndexModelTest {
     }
 
     private void writeAndRead(boolean isLarge) {
-        Id id = anyId();
+        RowId id = anyId();
         for (int left = isLarge ? 3 : 0; left > 0; left--) { // beyond 1 MiB of undo steps, a capture undoes the rest
             write(id, anyRow(left == 1 ? 0 : 600_000));
         }
@@ -204,7 +204,7 @@ class IndexModelTest {
     }
 
     /** A null row is a removal. */
-    private void write(Id id, Row row) {
+    private void write(RowId id, Row row) {
         if (row == null) {
             assertEquals(model.remove(id) != null, machine.rows.remove(id.key()));
             writesWithoutIndexes.add(() -> withoutIndexes.rows.remove(id.key()));
@@ -238,7 +238,7 @@ class IndexModelTest {
 
     private void captureView() {
         Machine source = machine;
-        Map<Id, Row> then = new HashMap<>(model);
+        Map<RowId, Row> then = new HashMap<>(model);
         QueryHandler view = source.captureView().orElseThrow();
         later.add(() -> {
             source.action = () -> check(anySelection(), source, then);
@@ -248,7 +248,7 @@ class IndexModelTest {
     }
 
     private void captureSnapshot() {
-        Map<Id, Row> then = new HashMap<>(model);
+        Map<RowId, Row> then = new HashMap<>(model);
         SnapshotWriter writer = machine.snapshot().orElseThrow();
         SnapshotWriter plain = withoutIndexes.snapshot().orElseThrow();
         later.add(() -> {
@@ -329,8 +329,8 @@ class IndexModelTest {
         return values.get(random.nextInt(values.size()));
     }
 
-    private Id anyId() {
-        return new Id(any(TEXTS), random.nextInt(numbers) - 1);
+    private RowId anyId() {
+        return new RowId(any(TEXTS), random.nextInt(numbers) - 1);
     }
 
     private Row anyRow(int padding) {
@@ -349,7 +349,9 @@ class IndexModelTest {
         List<Limit> limits = new ArrayList<>();
         for (int left = fixed.size() < types.size() ? random.nextInt(3) : 0; left > 0; left--) {
             Class<?> next = types.get(fixed.size());
-            limits.add(new Limit(Limit.Kind.values()[random.nextInt(next == String.class ? 5 : 4)], anyPart(next)));
+            List<Limit.Kind> kinds = new ArrayList<>(List.of(Limit.Kind.values()));
+            kinds.removeIf(kind -> kind == Limit.Kind.STARTING_WITH && next != String.class);
+            limits.add(new Limit(kinds.get(random.nextInt(kinds.size())), anyPart(next)));
         }
         return new Selection(order, fixed, limits, random.nextBoolean());
     }

@@ -32,8 +32,6 @@ import org.junit.jupiter.api.Test;
 class IndexesOnANodeTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final LongFunction<Key> FAILS_AT_ZERO = value -> Key.of(value * value / value);
-    private static final LongFunction<Key> CORRECTED = Key::of;
 
     private final List<Consumer<Machine>> commands = new CopyOnWriteArrayList<>();
     private final LocalNetwork network = new LocalNetwork(1);
@@ -60,7 +58,7 @@ class IndexesOnANodeTest {
 
     @BeforeEach
     void addRows() {
-        start(FAILS_AT_ZERO);
+        start(value -> Key.of(value * value / value));
         propose(own -> List.of(1L, 2L, 3L).forEach(key -> own.rows.put(key, 10 - key)))
                 .join();
     }
@@ -106,7 +104,7 @@ class IndexesOnANodeTest {
     private void assertOnlyTheIndexIsUnreadable() {
         TableIndex<Long, Long> index = machine.byValue.with(9);
         List<Runnable> reads =
-                List.of(index::isEmpty, index::first, index::iterator, index::keys, () -> index.page("", 1));
+                List.of(index::isEmpty, index::first, () -> index.forEach(row -> {}), index::keys, () -> index.page("", 1));
         reads.forEach(read -> assertThatIllegalStateException()
                 .isThrownBy(read::run)
                 .withMessageStartingWith("index by-value of table rows has no key for row 4")
@@ -121,7 +119,7 @@ class IndexesOnANodeTest {
 
         node.snapshots().trigger().join();
         commands.replaceAll(inSnapshot -> own -> {});
-        restart(FAILS_AT_ZERO);
+        restart(value -> Key.of(value * value / value));
         assertOnlyTheIndexIsUnreadable();
 
         propose(own -> own.rows.put(4L, 1L)).join();
@@ -147,7 +145,7 @@ class IndexesOnANodeTest {
                 own -> own.rows.put(5L, own.byValue.first().orElseThrow().getKey()));
 
         assertThatThrownBy(node.terminated()::join).hasStackTraceContaining("has no key for row 4");
-        restart(CORRECTED);
+        restart(Key::of);
         assertThat(machine.rows.get(5L)).contains(4L);
     }
 

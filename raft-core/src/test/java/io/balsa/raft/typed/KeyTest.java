@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import java.math.BigDecimal;
+import java.nio.CharBuffer;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -107,7 +108,7 @@ class KeyTest {
 
     @Test
     void partOfAnotherTypeIsRefused() {
-        Stream.of(1.5, 'c', BigDecimal.ONE, List.of("a"), new StringBuilder(), new int[0], Optional.of(1.5f))
+        Stream.of(1.5, 'c', BigDecimal.ONE, List.of("a"), CharBuffer.wrap("a"), new int[0], Optional.of(1.5f))
                 .forEach(part -> assertThatIllegalArgumentException()
                         .isThrownBy(() -> Key.of("a", part))
                         .withMessageContaining("use a string, whole number"));

@@ -21,8 +21,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 class IndexesTest {
 
     private static final Codec<Long> LONG = Codec.int64();
-    private static final LongFunction<Key> FIRST = value -> Key.of(value % 5);
-    private static final LongFunction<Key> CHANGED = value -> Key.of(value % 7);
 
     private enum Reader {
         COMMAND,
@@ -126,8 +124,8 @@ class IndexesTest {
         int oldLevel = reader == Reader.LEVEL_CHANGE ? 2 : 1;
 
         assertEverySeedFails(
-                simulation(() -> new Rows("by-x", CHANGED, reader))
-                        .upgradeFrom(() -> new Rows("by-x", FIRST, reader), oldLevel, oldLevel + 1),
+                simulation(() -> new Rows("by-x", modulo(7), reader))
+                        .upgradeFrom(() -> new Rows("by-x", modulo(5), reader), oldLevel, oldLevel + 1),
                 2,
                 Kind.DIVERGENCE,
                 "index by-x of table rows gives row",
@@ -137,24 +135,28 @@ class IndexesTest {
     @ParameterizedTest
     @EnumSource(names = {"QUERY", "COMMAND_AT_LEVEL_2"})
     void indexThatNoRuleOfTheOldLevelReadsMayChange(Reader reader) {
-        simulation(() -> new Rows("by-x", CHANGED, reader))
-                .upgradeFrom(() -> new Rows("by-x", FIRST, Reader.QUERY), 1, 2)
+        simulation(() -> new Rows("by-x", modulo(7), reader))
+                .upgradeFrom(() -> new Rows("by-x", modulo(5), Reader.QUERY), 1, 2)
                 .run()
                 .assertPassed();
     }
 
     @Test
     void indexMayBeDroppedAndAnotherAdded() {
-        simulation(() -> new Rows("by-y", CHANGED, Reader.COMMAND))
-                .upgradeFrom(() -> new Rows("by-x", FIRST, Reader.COMMAND), 1, 1)
+        simulation(() -> new Rows("by-y", modulo(7), Reader.COMMAND))
+                .upgradeFrom(() -> new Rows("by-x", modulo(5), Reader.COMMAND), 1, 1)
                 .run()
                 .assertPassed();
     }
 
     @Test
     void unchangedIndexThatCommandsReadPasses() {
-        Supplier<Rows> build = () -> new Rows("by-x", FIRST, Reader.COMMAND);
+        Supplier<Rows> build = () -> new Rows("by-x", modulo(5), Reader.COMMAND);
 
         simulation(build).upgradeFrom(build, 1, 2).run().assertPassed();
+    }
+
+    private static LongFunction<Key> modulo(int divisor) {
+        return value -> Key.of(value % divisor);
     }
 }

@@ -12,7 +12,13 @@ import java.util.TreeMap;
 /** What one state machine has done with its indexes in a replay. The replay runs no query, so each read is one of the log's rules (ADR 269). */
 final class IndexUses {
 
-    private record Row(String index, ByteBuffer key) {}
+    private record Row(String index, ByteBuffer key) {
+        byte[] keyBytes() {
+            byte[] bytes = new byte[key.remaining()];
+            key.get(0, bytes);
+            return bytes;
+        }
+    }
 
     private final Set<String> read = new HashSet<>();
     private final Map<Row, Set<?>> written = new LinkedHashMap<>(); // by the current entry
@@ -42,7 +48,7 @@ final class IndexUses {
             if (!oldKeys.equals(keys)) {
                 changes.computeIfAbsent(
                         row.index,
-                        index -> index + " gives row " + MachineFactory.format(row.key.array()) + " the keys "
+                        index -> index + " gives row " + MachineFactory.format(row.keyBytes()) + " the keys "
                                 + MachineFactory.format(oldKeys) + " in the old build, but "
                                 + MachineFactory.format(keys) + " in the new build. Commands or deadlines read that"
                                 + " index, so keep its function, and declare the new one as a second index");

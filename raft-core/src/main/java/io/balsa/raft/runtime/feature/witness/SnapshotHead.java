@@ -136,7 +136,9 @@ final class SnapshotHead implements AutoCloseable {
 
     private void keep(int id, int length) {
         body.read(length, bytes -> {
-            sections.add(new Section(id, bytes.array()));
+            byte[] content = new byte[length];
+            bytes.get(content);
+            sections.add(new Section(id, content));
             nextSection();
         });
     }

@@ -78,7 +78,7 @@ class LongLogTest {
         try (FileStorage storage = openIn(directory)) {
             assertThat(storage.read(replaced - 1, count, 1_000))
                     .containsExactly(numbered(replaced - 1, 1), numbered(replaced, 2));
-            for (long index = replaced + 1; index <= 400_000; index++) {
+            for (long index = replaced + 1L; index <= 400_000; index++) {
                 storage.append(numbered(index, 2));
             }
         }
