@@ -51,7 +51,9 @@ public enum LibraryFeature {
     /** Lock tokens and revisions skip ahead after a restore or a forced membership (ADR 239). */
     SKIPPED_TOKENS(7),
     /** A codec refuses a value that it would change, writes half a surrogate pair in WTF-8, and reads a result alike on every thread (ADR 234). */
-    EXACT_VALUES(7);
+    EXACT_VALUES(7),
+    /** The state lists the commands that an operator has skipped, and the leader logs that list (ADR 275). */
+    LOGGED_SKIPS(7);
 
     /** The highest library level that this release supports. */
     public static final int LATEST_LEVEL = 7;

@@ -25,6 +25,7 @@ import io.balsa.raft.runtime.feature.handover.PreferredLeader;
 import io.balsa.raft.runtime.feature.handover.SlowLeaderMonitor;
 import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
 import io.balsa.raft.runtime.feature.history.LevelTrials;
+import io.balsa.raft.runtime.feature.history.SkipKeeper;
 import io.balsa.raft.runtime.feature.history.SplitMonitor;
 import io.balsa.raft.runtime.feature.quiescence.HostTurns;
 import io.balsa.raft.runtime.feature.quiescence.Quiescence;
@@ -96,6 +97,7 @@ final class FeatureAssembly {
         features.messageFilters().add(MessageGate.knownSenders(state.core));
         features.proposalFilters().addAll(List.of(groupState, agents.pacer));
         features.observers().add(state.history.gate());
+        plugInSkips(features);
         departure.timekeeper().ifPresent(timekeeper -> plugInTime(features, timekeeper));
         plugInForwarding(features);
         features.proposalFilters().add(splitMonitor); // after the forwarded commands have joined the node's own
@@ -131,6 +133,21 @@ final class FeatureAssembly {
         features.messageFilters().add(monitor);
         split = monitor::isSplit;
         return monitor;
+    }
+
+    private void plugInSkips(Features features) {
+        state.replicated.failures().whenSkipIsUnlogged(wakeConsensus);
+        SkipKeeper keeper = new SkipKeeper(
+                state.core,
+                state.groupLog,
+                groupState,
+                state.replicated.failures(),
+                agents.apply,
+                state.publisher,
+                agents::startCompaction,
+                seams.clock().nanoTime());
+        features.duties().add(keeper);
+        features.proposalFilters().add(keeper);
     }
 
     private List<Duty> plugInHandover(Features features) {
@@ -357,7 +374,7 @@ final class FeatureAssembly {
 
         @Override
         public void append(HashEpoch epoch, Cycle cycle) {
-            groupState.appendIfSettled(epoch, cycle);
+            groupState.appendIfSettled(group -> group.withHashEpoch(epoch), cycle);
         }
     }
 

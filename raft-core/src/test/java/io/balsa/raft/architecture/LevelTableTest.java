@@ -66,6 +66,7 @@ final class LevelTableTest {
             case EMPTY_REFERENCES -> "Optional<JsonNode>";
             case COMPARED_WRITES -> "compare what they write";
             case SKIPPED_TOKENS -> "skip ahead";
+            case LOGGED_SKIPS -> "logs a record of each";
         };
     }
 }

@@ -202,6 +202,75 @@ class FailedCommandsTest {
         assertThat(facts(leader).skippedIndexes()).containsExactly(failure.firstIndex());
     }
 
+    @ParameterizedTest
+    @CsvSource({"6, 0", "7, 1"})
+    void theLeaderLogsASkipFromLevel7(int level, int records) {
+        startAt(level);
+        var unused = cluster.propose(leader, "poison");
+        ApplyFailure failure = fatal();
+
+        skip(failure, failure.term());
+        restartAll();
+
+        for (long id : ALL) {
+            assertThat(facts(id).loggedSkips()).hasSize(records).isSubsetOf(failure.firstIndex());
+            assertThat(cluster.node(id).status().lastIndex()).isEqualTo(failure.firstIndex() + 1 + records);
+            assertThat(cluster.node(id).health().problems())
+                    .extracting(RaftHealth.Problem::kind)
+                    .containsExactly(RaftHealth.Kind.COMMAND_SKIPPED);
+        }
+    }
+
+    @Test
+    void aSkipIsLoggedEvenIfItsNodesStoppedFirstAndNeverApplyTheCommandAgain() {
+        start();
+        var unused = proposeTogether("poison", "poison");
+        ApplyFailure first = fatal();
+        skip(first, first.term());
+        restartAll();
+        ApplyFailure second = fatal();
+        assertThat(second.firstIndex()).isEqualTo(first.firstIndex() + 1);
+
+        String both = System.getProperty("balsa.skipCommand") + "," + second.history() + ":" + second.firstIndex() + ":"
+                + second.term();
+        System.setProperty("balsa.skipCommand", both);
+        restartAll();
+
+        ALL.forEach(id -> assertThat(facts(id).loggedSkips()).containsExactly(first.firstIndex(), second.firstIndex()));
+    }
+
+    @Test
+    void aSettingThatSkippedNothingIsNotLogged() {
+        start();
+        long applied = cluster.propose(leader, "5").join().index();
+        var unused = cluster.propose(leader, "poison");
+        ApplyFailure failure = fatal();
+
+        String prefix = failure.history() + ":";
+        System.setProperty(
+                "balsa.skipCommand",
+                prefix + applied + ":" + failure.term() + "," + prefix + failure.firstIndex() + ":" + failure.term());
+        restartAll();
+
+        assertThat(cluster.propose(leader, "2").join().result()).asString().isEqualTo("7");
+        assertThat(facts(leader).loggedSkips()).containsExactly(failure.firstIndex());
+    }
+
+    @Test
+    void aNodeWhoseLogHasTheRecordSkipsWithoutTheSetting() {
+        machines = id -> (BatchStateMachine) new SumDatabase()::apply;
+        start();
+        var unused = proposeTogether("1", "poison", "2");
+        skip(fatal(), fatal().term());
+        restartAll();
+
+        System.clearProperty("balsa.skipCommand");
+        restartAll();
+
+        assertThat(cluster.propose(leader, "4").join().result()).asString().isEqualTo("7");
+        ALL.forEach(id -> assertThat(cluster.node(id).health().problems()).isEmpty());
+    }
+
     @Test
     void anOperatorSkipsAPoisonCommandAndItsRetryFails() {
         start();

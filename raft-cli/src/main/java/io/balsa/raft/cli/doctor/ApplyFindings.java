@@ -4,6 +4,7 @@ import io.balsa.raft.cli.doctor.Doctor.Diagnosis;
 import io.balsa.raft.cli.doctor.Doctor.Finding;
 import io.balsa.raft.cli.host.GroupView;
 import io.balsa.raft.cli.host.Replica;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.text.Lists;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,15 +90,22 @@ record ApplyFindings(Census census, boolean hosted) {
                 .toList();
     }
 
-    /** A new member could receive the entry from any log that holds it. */
+    /** A new member could receive the entry from any log that holds it, and a replay knows only the skips that were logged. */
     private static String need(GroupView group, long index) {
         List<Long> holders = group.current().memberIds().stream()
                 .filter(id -> group.on(id)
                         .filter(replica -> replica.json().path("firstLogIndex").asLong(0) > index)
                         .isEmpty())
                 .toList();
+        boolean isLogged = group.replicas().values().stream()
+                .anyMatch(replica -> !group.isOutsider(replica) && replica.hasLoggedSkip(index));
+        String unlogged = " while any backup precedes that index, because the log has no record of the skip (the"
+                + " leader logs the skips of commands from library level " + LibraryFeature.LOGGED_SKIPS.level()
+                + " on)";
         if (holders.isEmpty()) {
-            return " can go: no member's log holds that index any more";
+            return isLogged
+                    ? " can go: no member's log holds that index any more, and the skip is logged"
+                    : " must stay" + unlogged;
         }
         List<Long> lacking = group.replicas().values().stream()
                 .filter(replica -> !group.isOutsider(replica)
@@ -106,6 +114,7 @@ record ApplyFindings(Census census, boolean hosted) {
                 .map(Replica::host)
                 .toList();
         return " must stay until nodes " + holders + " have compacted their logs past it"
+                + (isLogged ? "" : ", and" + unlogged)
                 + (lacking.isEmpty() ? "" : "; nodes " + lacking + " run without it");
     }
 

@@ -149,12 +149,22 @@ class ApplyFindingsTest {
     }
 
     @Test
-    void releasesTheSettingOnceNoLogHoldsTheIndex() {
+    void releasesTheSettingOnceTheSkipIsLoggedAndNoLogHoldsTheIndex() {
         ObjectNode first = skipping(running(1)).put("firstLogIndex", 11);
         ObjectNode third = running(3).put("firstLogIndex", 11);
 
         assertThat(findings(first, running(2).put("firstLogIndex", 10)).notes().toString())
                 .contains("must stay until nodes [2, 3]", "[2] run without it");
+        assertThat(findings(first, running(2).put("firstLogIndex", 11), third)
+                        .notes()
+                        .toString())
+                .contains("index 10 must stay while any backup precedes that index")
+                .doesNotContain("can go");
+
+        first.putArray("loggedSkips").add(10);
+        assertThat(findings(first, running(2).put("firstLogIndex", 10)).notes().toString())
+                .contains("must stay until nodes [2, 3]")
+                .doesNotContain("backup");
         assertThat(findings(first, running(2).put("firstLogIndex", 11), third)
                         .notes()
                         .toString())

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param applyFailure empty unless the state machine has stopped the node
  * @param stalledCommand empty unless the apply thread of the running node has stalled inside a command
  * @param skippedIndexes the indexes that this node is set to skip in its history, in ascending order
+ * @param loggedSkips the indexes of the skipped commands whose record this node has applied, in ascending order
  * @param skipSetting the whole setting that skips commands, for all histories; empty if it is not set
  * @param firstLogIndex the first index that this node's log still holds
  * @param replayHorizon the highest index that an earlier process of this node may have applied
@@ -21,6 +22,7 @@ public record Diagnosis(
         Optional<ApplyFailure> applyFailure,
         Optional<StalledCommand> stalledCommand,
         List<Long> skippedIndexes,
+        List<Long> loggedSkips,
         String skipSetting,
         long firstLogIndex,
         long replayHorizon,

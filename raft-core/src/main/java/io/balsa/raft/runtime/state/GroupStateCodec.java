@@ -30,6 +30,7 @@ final class GroupStateCodec {
     private static final byte PINNED = 8;
     private static final byte RESTARTED = 16;
     private static final byte WRITES_DIFFER = 32;
+    private static final byte SKIPS = 64;
 
     /**
      * The first byte of the encoding. A release without feature levels stops when it meets a session entry with this
@@ -55,13 +56,15 @@ final class GroupStateCodec {
         }
         flags |= hashEpoch.isRestarted() ? RESTARTED : 0;
         flags |= hashEpoch.writeDifference().isPresent() ? WRITES_DIFFER : 0;
+        flags |= state.skips().isEmpty() ? 0 : SKIPS;
         int epochBytes = (hashEpoch.isRestarted() ? HashEpoch.BYTES : 0)
                 + (hashEpoch.writeDifference().isPresent() ? 2 * Long.BYTES : 0);
         ByteBuffer out = ByteBuffer.allocate(2
                 + 3 * Integer.BYTES
                 + HistoryCodec.sizeBytes(state.history())
                 + members.size() * 2 * Long.BYTES
-                + epochBytes);
+                + epochBytes
+                + (state.skips().isEmpty() ? 0 : state.skips().sizeBytes()));
         out.put(VERSION).put((byte) flags).putInt(levels.library()).putInt(levels.application());
         HistoryCodec.write(state.history(), out);
         out.putInt(members.size());
@@ -70,6 +73,9 @@ final class GroupStateCodec {
             hashEpoch.writeTo(out);
         }
         hashEpoch.writeDifference().ifPresent(range -> out.putLong(range.from()).putLong(range.to()));
+        if (!state.skips().isEmpty()) {
+            state.skips().writeTo(out);
+        }
         return out.array();
     }
 
@@ -78,7 +84,7 @@ final class GroupStateCodec {
         try {
             byte version = in.get();
             byte flags = in.get();
-            int stage = flags & ~(PAUSED | PINNED | RESTARTED | WRITES_DIFFER);
+            int stage = flags & ~(PAUSED | PINNED | RESTARTED | WRITES_DIFFER | SKIPS);
             Levels levels = new Levels(in.getInt(), in.getInt());
             History history = HistoryCodec.read(in);
             SortedMap<NodeId, Long> enrolled = new TreeMap<>();
@@ -100,7 +106,8 @@ final class GroupStateCodec {
                     stage == INITIAL,
                     (flags & PAUSED) != 0,
                     marked || (flags & PINNED) != 0,
-                    hashEpoch);
+                    hashEpoch,
+                    (flags & SKIPS) == 0 ? SkippedCommands.NONE : SkippedCommands.readFrom(in));
             if (!ByteBuffer.wrap(encode(state)).equals(bytes)) {
                 throw new IllegalArgumentException("unknown encoding of feature levels, version " + version);
             }

@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.state;
 
 import io.balsa.raft.identity.History;
+import io.balsa.raft.storage.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -10,7 +11,7 @@ import java.util.regex.Pattern;
 /** The start-up settings with which an operator finds and skips a command that stops every node (ADR 126). Immutable. */
 public final class PoisonSettings {
 
-    public static final PoisonSettings NONE = new PoisonSettings(List.of(), List.of());
+    public static final PoisonSettings NONE = new PoisonSettings(List.of(), List.of(), List.of());
 
     private static final String NUMBER = "([1-9]\\d{0,17})";
     private static final Setting SKIP = new Setting(
@@ -54,9 +55,11 @@ public final class PoisonSettings {
     }
 
     private final List<Skip> skips;
+    private final List<LogPosition> logged;
     private final List<IndexRange> singles; // includes the skipped entries
 
-    private PoisonSettings(List<Skip> skips, List<IndexRange> singles) {
+    private PoisonSettings(List<Skip> skips, List<LogPosition> logged, List<IndexRange> singles) {
+        this.logged = logged;
         this.skips = skips;
         this.singles = singles;
     }
@@ -74,7 +77,16 @@ public final class PoisonSettings {
             }
             singles.add(new IndexRange(number(item, 1), number(item, 2)));
         }
-        return singles.isEmpty() ? NONE : new PoisonSettings(skips, singles);
+        return singles.isEmpty() ? NONE : new PoisonSettings(skips, List.of(), singles);
+    }
+
+    /** These settings, which also skip what the node's own log records as skipped, as far as it holds those commands (ADR 276). */
+    public PoisonSettings honoring(SkippedCommands recorded, long baseIndex) {
+        List<LogPosition> held =
+                recorded.all().stream().filter(skip -> skip.index() > baseIndex).toList();
+        List<IndexRange> alone = new ArrayList<>(singles);
+        held.forEach(skip -> alone.add(new IndexRange(skip.index(), skip.index())));
+        return held.isEmpty() ? this : new PoisonSettings(skips, held, alone);
     }
 
     private static long number(Matcher item, int group) {
@@ -93,7 +105,8 @@ public final class PoisonSettings {
     }
 
     boolean skips(History history, long index, long term) {
-        return !skips.isEmpty() && skips.contains(new Skip(history.id(), index, term));
+        return (!skips.isEmpty() && skips.contains(new Skip(history.id(), index, term)))
+                || (!logged.isEmpty() && logged.contains(new LogPosition(index, term)));
     }
 
     String skipSetting() {

@@ -49,6 +49,7 @@ class EarlyFeaturesTest {
             case COMPARED_WRITES -> Optional.empty(); // it changes only hashes, which WriteComparisonTest pins
             case SKIPPED_TOKENS -> Optional.empty(); // no archive has a token from after a fork; see RestoredTokensTest
             case EXACT_VALUES -> Optional.empty(); // ExactValuesOnNodesTest pins the outcomes at level 6
+            case LOGGED_SKIPS -> Optional.empty(); // no archive is opened with a skip; see FailedCommandsTest
             // These decide what a leader may append, what a frame must carry, or the form of a new snapshot.
             case HISTORY_IDS, FILE_SETS, POLICY_PAUSE, PINNED_VALUE_FORMAT, HASH_RESTARTS, TERM_STARTS ->
                 Optional.empty();
