@@ -9,6 +9,7 @@ import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.file.NioDisk;
@@ -25,7 +26,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The entries that a restore adds to a backup (ADR 271). Every check is made before the restore writes anything. */
@@ -74,6 +77,7 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
     private final List<Part> parts = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final @Nullable Long target;
+    private final ReplayedSkips skips;
     private Point end;
     private long committed;
     private long highestTerm;
@@ -85,6 +89,7 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         } catch (IOException e) {
             throw new CommandFailure("the snapshot in " + backup + " cannot be used: " + LogSnapshotCommand.reasonOf(e));
         }
+        skips = new ReplayedSkips(end);
         committed = end.last.index();
         if (target != null && target < committed) {
             throw new CommandFailure("the backup already holds the entries up to " + committed + "; use an older one");
@@ -131,6 +136,10 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         }
         committed = Math.max(committed, Math.max(known.last.index(), holds(store, log, recorded) ? recorded.index() : 0));
         highestTerm = Math.max(highestTerm, report.hardState().map(HardState::currentTerm).orElse(log.last().term()));
+        skips.addFrom(known.advance(store, last).group);
+        if (!report.refusals().isEmpty()) {
+            skips.onCorruptSource();
+        }
         long to = target == null ? last : Math.min(last, target);
         if (to > have) {
             parts.add(new Part(directory, store, have + 1, to));
@@ -203,6 +212,11 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         return highestTerm;
     }
 
+    @Override
+    public Optional<LogEntry> entryAfter(LogEntry forced) {
+        return skips.recordAfter(end, forced);
+    }
+
     List<String> summary() {
         List<String> lines = new ArrayList<>();
         parts.forEach(part -> lines.add(
@@ -214,6 +228,8 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
             lines.add("the entries " + (committed + 1) + " to " + end.last.index() + " are kept, though not known to be"
                     + " committed: they may hold acknowledged writes; --to-index " + committed + " leaves them out");
         }
+        lines.addAll(skips.summary(end));
+        lines.addAll(skips.warnings(end));
         lines.addAll(warnings);
         return lines;
     }
@@ -222,7 +238,8 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("lastIndex", end.last.index());
         json.put("committedIndex", Math.min(committed, end.last.index()));
-        json.put("warnings", warnings);
+        json.put("skippedIndexes", skips.upTo(end).stream().map(LogPosition::index).toList());
+        json.put("warnings", Stream.concat(skips.warnings(end).stream(), warnings.stream()).toList());
         return json;
     }
 

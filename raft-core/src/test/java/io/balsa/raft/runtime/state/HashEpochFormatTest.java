@@ -17,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -55,6 +56,19 @@ final class HashEpochFormatTest {
                 .withHashEpoch(HashEpoch.FIRST.withWriteDifference(Optional.of(new IndexRange(3, 4))));
         String hex = "0221" + "0000000700000001" + "00000000000000050000" + "00000000" + "0000000000000003"
                 + "0000000000000004";
+
+        assertThat(HEX.formatHex(state.encode())).isEqualTo(hex);
+        assertThat(GroupState.decode(ByteBuffer.wrap(HEX.parseHex(hex)))).isEqualTo(state);
+    }
+
+    @Test
+    void skipsComeLast() {
+        GroupState state = new GroupState(new Levels(7, 1), History.of(5), true, new TreeMap<>())
+                .withHashEpoch(HashEpoch.FIRST.withWriteDifference(Optional.of(new IndexRange(3, 4))))
+                .withSkips(new SkippedCommands(List.of(new LogPosition(8, 2)), List.of(new LogPosition(9, 3))));
+        String hex = "0261" + "0000000700000001" + "00000000000000050000" + "00000000" + "0000000000000003"
+                + "0000000000000004" + "00000001" + "00000000000000080000000000000002" + "00000001"
+                + "00000000000000090000000000000003";
 
         assertThat(HEX.formatHex(state.encode())).isEqualTo(hex);
         assertThat(GroupState.decode(ByteBuffer.wrap(HEX.parseHex(hex)))).isEqualTo(state);

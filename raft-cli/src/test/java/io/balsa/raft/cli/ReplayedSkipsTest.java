@@ -1,0 +1,322 @@
+package io.balsa.raft.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.Levels;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RecordChanges;
+import io.balsa.raft.RecordSink;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateContents;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.InProcess;
+import io.balsa.raft.fixtures.nodes.Nodes;
+import io.balsa.raft.identity.History;
+import io.balsa.raft.remote.RaftEndpoint;
+import io.balsa.raft.runtime.door.Diagnosis;
+import io.balsa.raft.runtime.door.NodeDoor;
+import io.balsa.raft.runtime.request.ApplyFailure;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.storage.file.NioDisk;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@DisplayName("ReplayedSkipsTest: A replay with a fixed build, after the cluster has skipped a command")
+@Isolated("sets a system property that every starting node reads")
+@Timeout(90)
+class ReplayedSkipsTest {
+
+    private static final String SKIP = "balsa.skipCommand";
+    private static final String REMINDER = "the log does not record skips";
+
+    @TempDir
+    private Path directory;
+
+    private final Nodes nodes = new Nodes("shop").timingMillis(300, 30).config(config -> config.divergenceInterval(1));
+    private final List<RaftEndpoint> endpoints = new ArrayList<>();
+    private final Map<Long, Database> databases = new HashMap<>();
+    private final AtomicInteger poisonsApplied = new AtomicInteger();
+    private volatile boolean isFixed;
+    private volatile boolean snapshotsFail;
+    private boolean usesDatabase;
+    private long poison;
+
+    @AfterEach
+    void close() {
+        System.clearProperty(SKIP);
+        endpoints.forEach(RaftEndpoint::close);
+        nodes.close();
+    }
+
+    /** After the poison command come a no-op, the record and the command 4. */
+    @ParameterizedTest(name = "to {0} entries after the command, database: {2}")
+    @CsvSource({"-1, 3, false", "0, 3, false", "1, 3, true", "3, 7, false", "3, 7, true"})
+    void theRestoredNodeAndANewMemberSkipItWithoutTheSetting(int offset, long sum, boolean database) {
+        usesDatabase = database;
+        skipInOldCluster(7);
+
+        String printed = replay("--to-index", Long.toString(poison + offset));
+        assertThat(add(start(5), 0)).isEqualTo(sum);
+        nodes.stop(5);
+        RaftNode restored = start(5);
+        RaftNode joiner = nodes.start(builder(6).member(5, CounterCluster.peer(5)).join());
+        soon().ignoreExceptions().until(() -> restored.membership()
+                .addLearner(6, CounterCluster.peer(6))
+                .join()
+                .members()
+                .containsKey(NodeId.of(6)));
+
+        assertThat(add(restored, 8)).isEqualTo(sum + 8);
+        joiner.awaitApplied(restored.status().lastIndex()).join();
+        balsa("verify", "--cluster", serve(restored, joiner)).succeeded();
+        assertThat(poisonsApplied).hasValue(0);
+        assertThat(restored.divergences()).isEmpty();
+        assertThat(facts(joiner).loggedSkips()).isEqualTo(offset < 0 ? List.of() : List.of(poison));
+        assertThat(printed.contains("it skips the commands at [" + poison + "]")).isEqualTo(offset >= 0);
+        assertThat(printed).doesNotContain(REMINDER);
+    }
+
+    @Test
+    void withoutASnapshotTheNodeAdmitsNoMemberAndSkipsAgainAfterARestart() {
+        skipInOldCluster(7);
+        replay("--to-index", Long.toString(poison));
+        snapshotsFail = true;
+
+        for (int starts = 0; starts < 2; starts++) {
+            RaftNode restored = start(5);
+            assertThat(add(restored, 0)).isEqualTo(3);
+            assertThatThrownBy(() -> restored.membership()
+                            .addLearner(6, CounterCluster.peer(6))
+                            .join())
+                    .hasMessageContaining("change in progress");
+            nodes.stop(5);
+        }
+    }
+
+    @Test
+    void aCommandOfTheNewHistoryAtTheSkippedIndexIsApplied() {
+        skipInOldCluster(7);
+        replay("--to-index", Long.toString(poison - 3));
+
+        RaftNode restored = start(5);
+
+        assertThat(add(restored, 8)).isEqualTo(9);
+        assertThat(restored.status().lastIndex()).isEqualTo(poison);
+    }
+
+    @Test
+    void belowLevel7TheRestoreRemindsOfTheSetting() {
+        String setting = skipInOldCluster(6);
+
+        assertThat(replay()).contains(REMINDER, "BALSA_SKIP_COMMAND");
+
+        System.setProperty(SKIP, setting);
+        assertThat(add(start(5), 0)).isEqualTo(7);
+        assertThat(facts(nodes.get(5)).loggedSkips()).isEmpty();
+    }
+
+    /** Adds 1, takes the backup, adds 0, 0 and 2, skips a command, adds 4 and fixes the build. Returns the setting. */
+    private String skipInOldCluster(int level) {
+        beginLogAt(level);
+        RaftNode first = start(1);
+        long backedUp = first.propose(bytes("1")).join().index();
+        first.snapshots().backup(backedUp, directory.resolve("backup")).join();
+        List.of(0, 0, 2).forEach(number -> add(first, number));
+        var unused = first.propose(bytes("poison"));
+        ApplyFailure failure = soon().until(() -> facts(first).applyFailure(), Optional::isPresent)
+                .orElseThrow();
+        poison = failure.firstIndex();
+        nodes.stop(1);
+
+        String setting = failure.history() + ":" + poison + ":" + failure.term();
+        System.setProperty(SKIP, setting);
+        RaftNode second = start(1);
+        second.awaitApplied(poison + (level < 7 ? 1 : 2)).join();
+        assertThat(add(second, 4)).isEqualTo(7);
+        nodes.stop(1);
+        System.clearProperty(SKIP);
+        isFixed = true;
+        return setting;
+    }
+
+    private void beginLogAt(int level) {
+        GroupState first = new GroupState(new Levels(level, 1), History.of(7), /* confirmed= */ true, new TreeMap<>());
+        try (Storage store = FileStorage.on(new NioDisk(data(1)))) {
+            store.open(
+                    new NodeIdentity("shop", NodeId.of(1), 2),
+                    Membership.ofVoters(List.of(Member.of(1, CounterCluster.peer(1)))));
+            store.writeHardState(new HardState(1, Optional.empty()));
+            store.append(EntryRun.of(1, 1, EntryKind.NO_OP, List.of(first.encode())));
+            store.sync();
+        }
+    }
+
+    private String replay(String... options) {
+        List<String> arguments = new ArrayList<>(List.of("restore", directory.resolve("backup").toString()));
+        arguments.addAll(List.of("--replay", data(1).toString(), "--data", data(5).toString()));
+        arguments.addAll(List.of("--id", "5", "--address", CounterCluster.peer(5)));
+        arguments.addAll(List.of(options));
+        return balsa(arguments.toArray(String[]::new)).succeeded().both();
+    }
+
+    private Path data(long id) {
+        return directory.resolve("data-" + id);
+    }
+
+    private RaftNode.Builder builder(long id) {
+        return nodes.builder(id)
+                .storage(FileStorage.on(new NioDisk(data(id))))
+                .stateMachine(usesDatabase ? databases.computeIfAbsent(id, any -> new Database()) : new Sum());
+    }
+
+    private RaftNode start(long id) {
+        RaftNode node = nodes.start(builder(id).member(id, CounterCluster.peer(id)));
+        node.awaitLeader().join();
+        return node;
+    }
+
+    private String serve(RaftNode... served) {
+        Stream.of(served)
+                .forEach(node -> endpoints.add(
+                        RaftEndpoint.builder(node).listen("127.0.0.1:0").admin().start()));
+        return endpoints.stream().map(endpoint -> endpoint.uri().toString()).collect(Collectors.joining(","));
+    }
+
+    private static Result balsa(String... arguments) {
+        return InProcess.run(BalsaMain.commandLine(), List.of(arguments));
+    }
+
+    private static long add(RaftNode node, int number) {
+        return ByteBuffer.wrap(
+                        node.propose(bytes(Integer.toString(number))).join().result())
+                .getLong();
+    }
+
+    private static Diagnosis facts(RaftNode node) {
+        return NodeDoor.of(node).diagnosis().orElseThrow();
+    }
+
+    private static ConditionFactory soon() {
+        return await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(10));
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(UTF_8);
+    }
+
+    /** Adds numbers. The poison command throws, or adds 1,000 in the fixed build. */
+    private class Sum implements StateMachine {
+        long sum;
+
+        @Override
+        public byte[] apply(Command command) {
+            String text = new String(command.data(), UTF_8);
+            if (isFixed && text.equals("poison")) {
+                poisonsApplied.incrementAndGet();
+                text = "1000";
+            }
+            sum += Long.parseLong(text);
+            return encoded();
+        }
+
+        private byte[] encoded() {
+            return ByteBuffer.allocate(Long.BYTES).putLong(sum).array();
+        }
+
+        @Override
+        public Optional<SnapshotWriter> snapshot() {
+            byte[] captured = encoded();
+            return Optional.of(out -> {
+                if (snapshotsFail) {
+                    throw new IOException("no snapshot today");
+                }
+                out.write(captured);
+            });
+        }
+
+        @Override
+        public Optional<StateContents> captureContents() {
+            return snapshot().map(writer -> parts -> writer.writeTo(parts.apply("sum")));
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            sum = ByteBuffer.wrap(in.readAllBytes()).getLong();
+        }
+    }
+
+    /** Keeps its committed sum and the library's records while its node restarts. */
+    private final class Database extends Sum implements DurableStateMachine {
+        private final Map<Long, byte[]> records = new TreeMap<>();
+        private long committed;
+
+        @Override
+        public void open(RecordSink stored) {
+            sum = committed;
+            records.forEach(stored::accept);
+        }
+
+        @Override
+        public void commit(RecordChanges changes) {
+            if (changes.replacesAll()) {
+                records.clear();
+            }
+            changes.removals().forEach(records::remove);
+            records.putAll(changes.puts());
+            committed = sum;
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            super.restore(in);
+            records.clear();
+            committed = sum;
+        }
+
+        @Override
+        public void clear() {
+            records.clear();
+            sum = 0;
+            committed = 0;
+        }
+
+        @Override
+        public void close() {}
+    }
+}
