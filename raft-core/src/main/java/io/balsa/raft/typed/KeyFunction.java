@@ -70,7 +70,7 @@ final class KeyFunction<K extends Comparable<? super K>, V> {
     }
 
     /** What a test or a trial gets from a write. */
-    IllegalStateException refusal(K key, Exception cause) {
+    IllegalStateException refusal(K key, Throwable cause) {
         return new IllegalStateException(
                 description + " has no key for row " + RowCodec.shown(key) + ": " + RowCodec.escaped(cause.toString()),
                 cause);
@@ -82,7 +82,7 @@ final class KeyFunction<K extends Comparable<? super K>, V> {
                 + ", so it cannot be read; correct its function, or replace or remove the row";
     }
 
-    void logOnce(K key, Exception cause) {
+    void logOnce(K key, Throwable cause) {
         if (!hasLogged) {
             hasLogged = true;
             LoggerFactory.getLogger(StateTable.class).error("The {}", whyUnreadable(key), cause);
@@ -102,20 +102,16 @@ final class KeyFunction<K extends Comparable<? super K>, V> {
         }
     }
 
-    /** Throws if no key so far could start with such parts. */
+    /** Throws if the keys so far have only other types at some position of these parts. */
     void checkTypes(Key start) {
         List<@Nullable Object> parts = typesInTests.isEmpty() ? List.of() : start.parts();
         for (int position = 0; position < parts.size(); position++) {
-            Set<String> types = typesInTests.get(position);
+            Set<String> types = typesInTests.getOrDefault(position, Set.of());
             Object part = parts.get(position);
-            if (types == null
-                    || (part != null
-                            && !types.isEmpty()
-                            && !types.contains(part.getClass().getSimpleName()))) {
+            if (part != null && !types.isEmpty() && !types.contains(part.getClass().getSimpleName())) {
                 throw new IllegalArgumentException(description + " cannot find " + RowCodec.shown(start)
-                        + ", because its keys have "
-                        + (types == null ? "no part" : "a " + String.join(" or ", new TreeSet<>(types)))
-                        + " at position " + position);
+                        + ", because its keys have a " + String.join(" or ", new TreeSet<>(types)) + " at position "
+                        + position);
             }
         }
     }

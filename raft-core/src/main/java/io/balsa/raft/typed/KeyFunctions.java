@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -62,30 +61,36 @@ final class KeyFunctions<K extends Comparable<? super K>, V> {
 
     /** The row with its keys. They come from a decoded copy, as in a restore, so a codec that changes the value does no harm. */
     byte[] indexed(K key, byte[] row, Writer writer) {
-        return functions.isEmpty() ? row : indexed(key, row, () -> decode(key, row), writer);
+        return functions.isEmpty() ? row : indexed(key, row, null, writer);
     }
 
     /** Like {@link #indexed}, for a row that a restore has just decoded. */
     byte[] restored(K key, byte[] row, V value, Writer writer) {
         boolean isReusable = !functions.isEmpty() && Call.current().format().equals(DECODING.format());
-        return isReusable ? indexed(key, row, () -> value, writer) : indexed(key, row, writer);
+        return isReusable ? indexed(key, row, value, writer) : indexed(key, row, writer);
     }
 
     private V decode(K key, byte[] row) {
         return DECODING.withApplicationLevel(Call.current().applicationLevel()).run(() -> codec.value(key, row));
     }
 
-    /** @param value decodes the row, once for all functions */
-    @SuppressWarnings("CatchingUnchecked") // a function in another language can throw a checked exception
-    private byte[] indexed(K key, byte[] row, Supplier<V> value, Writer writer) {
+    private byte[] indexed(K key, byte[] row, @Nullable V decoded, Writer writer) {
+        return RowKeys.attach(row, keysOf(key, row, decoded, writer));
+    }
+
+    /** Each function gets a copy of its own, because even reading a {@code ByteBuffer} would change the next function's keys. */
+    private List<RowKeys.Found> keysOf(K key, byte[] row, @Nullable V decoded, Writer writer) {
         List<RowKeys.Found> found = new ArrayList<>(functions.size());
-        V decoded = null;
+        V intact = decoded;
         for (KeyFunction<K, V> function : functions) {
             int start = found.size();
             try {
-                decoded = decoded == null ? value.get() : decoded;
-                function.addKeys(codec.unshared(key), decoded, found);
-            } catch (Exception e) {
+                V copy = intact == null ? decode(key, row) : intact;
+                intact = ImmutableTypes.has(copy) ? copy : null;
+                function.addKeys(codec.unshared(key), copy, found);
+            } catch (OutOfMemoryError e) {
+                throw e;
+            } catch (Throwable e) {
                 if (writer == Writer.TRIAL || writer == Writer.TEST) {
                     throw function.refusal(key, e);
                 } else if (writer == Writer.NODE) {
@@ -98,7 +103,7 @@ final class KeyFunctions<K extends Comparable<? super K>, V> {
         if (writer == Writer.TEST) {
             functions.forEach(function -> noteInTest(function, key, found));
         }
-        return RowKeys.attach(row, found);
+        return found;
     }
 
     private void noteInTest(KeyFunction<K, V> function, K key, List<RowKeys.Found> found) {
@@ -124,7 +129,7 @@ final class KeyFunctions<K extends Comparable<? super K>, V> {
             return;
         }
         RowKeys stored = new RowKeys(row);
-        RowKeys again = new RowKeys(indexed(key, new byte[1], () -> decode(key, row), Writer.CHECK));
+        RowKeys again = new RowKeys(RowKeys.attach(new byte[1], keysOf(key, row, null, Writer.CHECK)));
         for (; stored.compareWith(again) == 0; stored.advance(), again.advance()) {
             if (stored.isAtEnd()) {
                 return;
@@ -137,12 +142,11 @@ final class KeyFunctions<K extends Comparable<? super K>, V> {
     }
 
     /** What a read of the index throws. It calls the function again, for the cause. */
-    @SuppressWarnings("CatchingUnchecked") // likewise
     IllegalStateException unreadable(KeyFunction<K, V> function, K key, byte[] row) {
         try {
             function.addKeys(codec.unshared(key), decode(key, row), new ArrayList<>());
             return new IllegalStateException(function.whyUnreadable(key));
-        } catch (Exception e) {
+        } catch (Throwable e) {
             return new IllegalStateException(function.whyUnreadable(key), e);
         }
     }

@@ -16,6 +16,7 @@ import io.balsa.raft.call.ValueFormat;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
@@ -114,6 +115,40 @@ class IndexMistakesTest {
     }
 
     @Test
+    void aFunctionThatChangesItsCopyAffectsNoOtherIndex() throws IOException {
+        class Buffers extends TypedStateMachine<String, String, String, String> {
+            final StateTable<Long, ByteBuffer> rows = declareTable(
+                    "rows", Codec.int64(), Codec.of(value -> new byte[] {value.get(0), value.get(1)}, ByteBuffer::wrap));
+            final TableIndex<Long, ByteBuffer> first = rows.index("first", (key, value) -> Key.of(value.get()));
+            final TableIndex<Long, ByteBuffer> second = rows.index("second", (key, value) -> Key.of(value.get()));
+
+            Buffers() {
+                super(new Protocol<>(Codec.utf8(), Codec.utf8(), Codec.utf8(), Codec.utf8()));
+            }
+
+            @Override
+            protected String execute(String command) {
+                return command;
+            }
+
+            @Override
+            protected String read(String query) {
+                return query;
+            }
+        }
+        Buffers written = new Buffers();
+        Buffers restored = new Buffers();
+
+        written.rows.put(1L, ByteBuffer.wrap(new byte[] {7, 8}));
+        restored.restore(new ByteArrayInputStream(saved(written)));
+
+        for (Buffers machine : List.of(written, restored)) {
+            assertThat(machine.first.with(7).keys()).containsExactly(1L);
+            assertThat(machine.second.with(7).keys()).containsExactly(1L);
+        }
+    }
+
+    @Test
     void throwingFunctionFailsThePutAndTheRestore() throws IOException {
         Machine machine = new Machine((self, value) -> Key.of(10 / Long.parseLong(value)));
         machine.rows.put(1L, "5");
@@ -188,9 +223,9 @@ class IndexMistakesTest {
                 .isThrownBy(() -> machine.index.with(7))
                 .withMessageEndingWith("its keys have a String at position 0");
         assertThatIllegalArgumentException().isThrownBy(() -> machine.index.atMost(7));
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> machine.index.with("7", "8"))
-                .withMessageEndingWith("no part at position 1");
+        assertThat(machine.index.with("7", "8"))
+                .as("a later row may have a longer key")
+                .isEmpty();
         assertThatIllegalArgumentException().isThrownBy(() -> machine.index.atLeast(Optional.empty()));
         assertThatIllegalStateException()
                 .isThrownBy(() -> machine.rows.with(1L))

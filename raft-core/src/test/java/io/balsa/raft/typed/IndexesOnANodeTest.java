@@ -127,6 +127,23 @@ class IndexesOnANodeTest {
     }
 
     @Test
+    void anErrorOfTheFunctionBlocksOnlyItsIndex() {
+        restart(value -> {
+            if (value == 0) {
+                throw new StackOverflowError();
+            }
+            return Key.of(value);
+        });
+
+        propose(own -> own.rows.put(4L, 0L)).join();
+
+        assertThat(machine.byKey.keys()).containsExactly(4L, 3L, 2L, 1L);
+        assertThatIllegalStateException()
+                .isThrownBy(machine.byValue::isEmpty)
+                .withCauseInstanceOf(StackOverflowError.class);
+    }
+
+    @Test
     void failedCommandTakesItsRowWithoutAKeyBack() {
         var failed = propose(own -> {
             own.rows.put(2L, 0L);

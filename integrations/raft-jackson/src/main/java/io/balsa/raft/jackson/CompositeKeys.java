@@ -2,11 +2,13 @@ package io.balsa.raft.jackson;
 
 import io.balsa.raft.typed.Key;
 import java.io.StringWriter;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -110,16 +112,20 @@ final class CompositeKeys {
     }
 
     private static Object readNamed(JsonParser in, DeserializationContext context) {
-        Class<?> type = switch (String.valueOf(in.nextName())) {
-            case "uuid" -> UUID.class;
-            case "instant" -> Instant.class;
-            case "base64" -> byte[].class;
+        Function<String, Object> parser = switch (String.valueOf(in.nextName())) {
+            case "uuid" -> UUID::fromString;
+            case "instant" -> Instant::parse;
+            case "base64" -> Base64.getDecoder()::decode;
             default -> context.reportInputMismatch(Key.class, FORM);
         };
         require(in.nextToken() == JsonToken.VALUE_STRING, context);
-        Object part = context.readValue(in, type);
-        require(part != null && in.nextToken() == JsonToken.END_OBJECT, context);
-        return part;
+        String text = in.getString();
+        require(in.nextToken() == JsonToken.END_OBJECT, context);
+        try {
+            return parser.apply(text); // not the mapper's reader, which an application may have replaced
+        } catch (IllegalArgumentException | DateTimeException e) {
+            return context.reportInputMismatch(Key.class, FORM);
+        }
     }
 
     private static void require(boolean hasForm, DeserializationContext context) {
