@@ -151,10 +151,27 @@ class ReplayedSkipsTest {
         assertThat(facts(nodes.get(5)).loggedSkips()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"6, must stay while any backup precedes", "7, can go: no member's log"})
+    void doctorReleasesOnlyTheSettingOfALoggedSkip(int level, String note) {
+        System.setProperty(SKIP, skipInOldCluster(level));
+        RaftNode node = start(1);
+        String cluster = serve(node);
+        assertThat(add(node, 0)).isEqualTo(7);
+        assertThat(balsa("doctor", "--cluster", cluster).out()).contains("must stay until nodes [1]");
+
+        node.snapshots().thresholds(0, 0, /* trailingEntries= */ 0);
+        node.snapshots().trigger().join();
+
+        soon().untilAsserted(() -> assertThat(balsa("doctor", "--cluster", cluster).out())
+                .contains("index " + poison + " " + note));
+    }
+
     /** Adds 1, takes the backup, adds 0, 0 and 2, skips a command, adds 4 and fixes the build. Returns the setting. */
     private String skipInOldCluster(int level) {
         beginLogAt(level);
         RaftNode first = start(1);
+        first.awaitApplied(3).join(); // the membership with the store's id, which would otherwise shift later indexes
         long backedUp = first.propose(bytes("1")).join().index();
         first.snapshots().backup(backedUp, directory.resolve("backup")).join();
         List.of(0, 0, 2).forEach(number -> add(first, number));
