@@ -1,8 +1,11 @@
 package io.balsa.raft;
 
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -49,6 +52,20 @@ public interface SnapshotAdmin {
      * @throws IllegalStateException if the node is not running
      */
     void thresholds(long everyEntries, long everyBytes, long trailingEntries);
+
+    /**
+     * Reads entries that are committed and durable on this node, for an archive. The node keeps no entry for the caller's sake.
+     *
+     * @param after the caller's last entry
+     * @param maxBytes the read ends with the run that reaches this size
+     * @return the runs after that entry, and none if this node has stored no later commit; or a
+     *     {@link io.balsa.raft.storage.StorageException} if the log no longer has that entry or is unreadable; or an
+     *     IllegalArgumentException if it has another term; or a {@link java.util.concurrent.RejectedExecutionException} if eight
+     *     reads are waiting; or a {@link NodeStoppedException}. The default implementation is unsupported
+     */
+    default CompletableFuture<List<EntryRun>> committedEntries(LogPosition after, int maxBytes) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node cannot read its log"));
+    }
 
     /** The newest snapshot of this node, taken here or received from a leader; empty if there is none. */
     Optional<SnapshotInfo> latest();

@@ -1,5 +1,6 @@
 package io.balsa.raft.cli;
 
+import io.balsa.raft.cli.archive.ArchiveCommand;
 import io.balsa.raft.cli.common.Survey;
 import io.balsa.raft.cli.coordination.KeyCommands;
 import io.balsa.raft.cli.coordination.LeaseCommands;
@@ -29,6 +30,7 @@ import picocli.CommandLine.ScopeType;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:done", "1:failed or refused", "2:usage error", "3:the outcome of a change is unknown"},
         subcommands = {
+            ArchiveCommand.class,
             GroupCommands.class,
             HostCommands.class,
             VerifyCommand.class,

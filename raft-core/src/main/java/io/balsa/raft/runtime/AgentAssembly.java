@@ -39,6 +39,7 @@ import io.balsa.raft.runtime.feature.watch.WatchSlots;
 import io.balsa.raft.runtime.health.CatchUpMonitor;
 import io.balsa.raft.runtime.health.Move;
 import io.balsa.raft.runtime.health.Watchdog;
+import io.balsa.raft.runtime.log.CommittedReads;
 import io.balsa.raft.runtime.log.CorruptEntries;
 import io.balsa.raft.runtime.log.LoadAgent;
 import io.balsa.raft.runtime.log.LogAgent;
@@ -79,6 +80,7 @@ final class AgentAssembly {
     final WatchSlots watchSlots;
     final DroppedFrameLog droppedFrames;
     final LoadAgent load;
+    final CommittedReads committedReads;
     final SnapshotAgent snapshots;
     final ApplyAgent apply;
     final LocalSnapshots localSnapshots;
@@ -138,6 +140,7 @@ final class AgentAssembly {
         leaders = new LeaderMonitor(status::read, apply, seams.probe());
         watchdog = watchdog();
         loader = followerLoader();
+        committedReads = new CommittedReads(load, apply.results());
         requests = requests();
         readProbe = new ReadProbe(state.core, requests, seams.clock(), watchdog.thresholdNanos());
         pacer = pacer();

@@ -5,9 +5,12 @@ import io.balsa.raft.SnapshotAdmin;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.snapshot.SnapshotExport;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +28,15 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
         return runtime.lifecycle()
                 .ask(node ->
                         new SnapshotCall(node.replica.agents.snapshotService).covering(index, runtime::awaitApplied));
+    }
+
+    @Override
+    public CompletableFuture<List<EntryRun>> committedEntries(LogPosition after, int maxBytes) {
+        Objects.requireNonNull(after, "after");
+        LogPosition snapshot = latest().map(SnapshotInfo::last).orElse(LogPosition.ZERO);
+        return runtime.lifecycle()
+                .ask(node -> node.replica.agents.committedReads.submit(
+                        () -> node.replica.state.commits.read(after, snapshot, maxBytes)));
     }
 
     @Override

@@ -65,6 +65,7 @@ class CredentialsMatrixTest {
             "POST /admin/transfer",
             "POST /admin/features",
             "POST /admin/snapshot",
+            "GET /admin/log?after=0&term=0",
             "GET /admin/snapshot/export");
     private static final Map<String, TestCertificate> CERTIFICATES = new HashMap<>();
 

@@ -5,10 +5,12 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.storage.CommitRecord;
+import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StorageFullException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -82,6 +84,20 @@ public final class CommitRecorder {
         } finally {
             closed = true;
         }
+    }
+
+    /** Reads entries that no leader can replace. Called on the load thread. The log may begin right after the snapshot. */
+    public List<EntryRun> read(LogPosition after, LogPosition snapshot, int maxBytes) {
+        LogPosition last = committed;
+        long index = after.index();
+        if (index > last.index()) {
+            return List.of();
+        }
+        boolean isKnown = index == 0 || after.equals(last) || after.equals(snapshot);
+        if (!isKnown && storage.read(index, index, 1).get(0).term() != after.term()) {
+            throw new IllegalArgumentException("the committed entry " + index + " is not of term " + after.term());
+        }
+        return index == last.index() ? List.of() : storage.read(index + 1, last.index(), maxBytes);
     }
 
     /** Called by any thread. */

@@ -108,7 +108,7 @@ public final class LoadAgent extends AbstractAgent {
         queue(() -> reader.accept(chunks.read(chunk)));
     }
 
-    private void queue(Runnable read) {
+    void queue(Runnable read) {
         reads.put(read);
         wake();
     }

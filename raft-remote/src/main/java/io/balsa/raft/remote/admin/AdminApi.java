@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * Thread-safe.
  *
  * <p>200 means that the operation completed; 409 that it was refused; 307 and 503 that it had no effect; 504 that the
- * outcome is unknown. Changes, exports and digests need {@link Right#ADMIN}; {@link Right#READ} suffices for the rest.
+ * outcome is unknown. Changes, exports, the log and digests need {@link Right#ADMIN}; {@link Right#READ} suffices for the rest.
  */
 public final class AdminApi implements Route.Handler {
 
@@ -88,7 +88,8 @@ public final class AdminApi implements Route.Handler {
             return Response.error(405, "allowed methods: " + methods).with("Allow", methods);
         }
         boolean changes = !method.equals("GET") || route.kind() == AdminRoute.Kind.EXPORT; // an export takes a snapshot
-        request.caller().require(changes ? Set.of(Right.ADMIN) : INSPECT, request.group());
+        boolean readsCommands = route.kind() == AdminRoute.Kind.LOG;
+        request.caller().require(changes || readsCommands ? Set.of(Right.ADMIN) : INSPECT, request.group());
         if (changes) {
             OwnOrigin.refuseCrossOrigin(request.exchange());
         }

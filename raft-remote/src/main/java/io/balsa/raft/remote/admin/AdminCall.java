@@ -62,6 +62,7 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
                 case FEATURES -> reads ? features() : activate();
                 case ACCEPT -> acceptDivergence();
                 case EXPORT -> export();
+                case LOG -> new LogCall(node, request).run();
                 case DIGEST -> digests.serve(node, request);
                 case PAUSE, RESUME -> pauseOrResume(route.kind());
                 case TRANSFER -> transfer();

@@ -4,6 +4,7 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.remote.admin.json.StrictJson;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.transport.http.credential.Placeholder;
 import io.balsa.raft.version.LibraryVersions;
@@ -237,6 +238,17 @@ public final class AdminClient {
                     Outcome.NOT_APPLIED, "cannot back up " + server + " to " + file + ": " + e.getMessage());
             failure.initCause(e);
             throw failure;
+        }
+    }
+
+    /** Reads the committed entries after this position from a full replica. Fails with status 404 if its release cannot serve them. */
+    public LogPage log(URI server, LogPosition after) {
+        String path = inGroup("/admin/log?after=" + after.index() + "&term=" + after.term());
+        byte[] body = http.sendTo(server, "GET", path).requireSuccess().body();
+        try {
+            return LogPage.decode(body);
+        } catch (IllegalArgumentException e) {
+            throw new HttpCallException(Outcome.NOT_APPLIED, server + " sent " + e.getMessage());
         }
     }
 

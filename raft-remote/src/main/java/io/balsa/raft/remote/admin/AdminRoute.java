@@ -17,6 +17,8 @@ record AdminRoute(Kind kind, long id) {
     static final String IF_INDEX = "ifIndex";
     static final String CONSISTENCY = "consistency";
     static final String JOB = "job";
+    static final String AFTER = "after";
+    static final String TERM = "term";
 
     /** The admin resources. */
     enum Kind {
@@ -33,6 +35,7 @@ record AdminRoute(Kind kind, long id) {
         ACCEPT("divergence/accept", "POST"),
         SNAPSHOT("snapshot", "GET, POST"),
         EXPORT("snapshot/export", "GET"),
+        LOG("log", "GET"),
         DIGEST("digest", "POST, DELETE");
 
         private final Pattern path;
@@ -58,6 +61,7 @@ record AdminRoute(Kind kind, long id) {
                 case MEMBERS -> method.equals("POST") ? List.of(IF_INDEX) : List.of();
                 case MEMBER, PROMOTE, DEMOTE, ADDRESS, PRIORITY -> List.of(IF_INDEX);
                 case EXPORT -> List.of(CONSISTENCY);
+                case LOG -> List.of(AFTER, TERM);
                 case DIGEST -> List.of(JOB);
                 case PAUSE, RESUME, TRANSFER, FEATURES, ACCEPT, SNAPSHOT -> List.of();
             };
@@ -76,7 +80,7 @@ record AdminRoute(Kind kind, long id) {
                 404,
                 "unknown route; /admin/ has members, members/{id}, members/{id}/promote, demote, address"
                         + " and priority, bootstrap, policy/pause and resume, transfer, features, divergence/accept,"
-                        + " digest, snapshot and snapshot/export");
+                        + " digest, log, snapshot and snapshot/export");
     }
 
     private static long parseId(String text) {
