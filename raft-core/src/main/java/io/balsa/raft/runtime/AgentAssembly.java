@@ -140,7 +140,7 @@ final class AgentAssembly {
         leaders = new LeaderMonitor(status::read, apply, seams.probe());
         watchdog = watchdog();
         loader = followerLoader();
-        committedReads = new CommittedReads(load, apply.results());
+        committedReads = new CommittedReads(load, apply.results()::execute, completer);
         requests = requests();
         readProbe = new ReadProbe(state.core, requests, seams.clock(), watchdog.thresholdNanos());
         pacer = pacer();

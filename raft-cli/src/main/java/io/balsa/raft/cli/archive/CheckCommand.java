@@ -6,7 +6,6 @@ import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.StoreInspection;
 import io.balsa.raft.storage.file.StoreReport;
-import io.balsa.raft.testkit.coverage.Mark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

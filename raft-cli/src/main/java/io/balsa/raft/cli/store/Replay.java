@@ -96,6 +96,36 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         }
     }
 
+    /** Adds the logs of an archive's generations, which hold only committed entries. */
+    void continueWithArchive(List<Path> logs, List<String> notes) throws CommandFailure {
+        warnings.addAll(notes);
+        for (Path log : logs) {
+            if (!hasReachedTarget()) {
+                continueWith(log);
+                committed = end.last.index();
+            } else if (log.equals(logs.get(logs.size() - 1))) {
+                lookBeyond(log);
+            }
+        }
+    }
+
+    boolean hasReachedTarget() {
+        return target != null && end.last.index() == target;
+    }
+
+    /** Learns what a later log of the same history knows about the time after the target. It need not join the entries. */
+    void lookBeyond(Path directory) throws CommandFailure {
+        try (StoreInspection store = StoreInspection.of(directory)) {
+            StoreReport report = store.overview(StoreInspection.Progress.NONE);
+            Point known = newestSnapshot(directory, store, report);
+            GroupState latest = known.advance(store, report.log().last().index()).group;
+            requireSameHistory(directory, latest.history());
+            highestTerm = Math.max(highestTerm, report.log().last().term());
+        } catch (IOException e) {
+            throw new CommandFailure("cannot read " + directory + ": " + LogSnapshotCommand.reasonOf(e));
+        }
+    }
+
     /** Adds the entries of this directory that follow those found so far. */
     void continueWith(Path directory) throws CommandFailure {
         try {

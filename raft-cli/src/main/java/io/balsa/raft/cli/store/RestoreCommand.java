@@ -1,6 +1,7 @@
 package io.balsa.raft.cli.store;
 
 import io.balsa.raft.ExportedSnapshot;
+import io.balsa.raft.cli.archive.RecoveryPoint;
 import io.balsa.raft.cli.backup.ClusterRestore;
 import io.balsa.raft.cli.backup.ClusterRestore.Tolerance;
 import io.balsa.raft.cli.common.CommandFailure;
@@ -10,6 +11,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.storage.StorageException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,13 +51,23 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
     @Option(names = "--to-index", paramLabel = "INDEX", description = "Replay up to and including this entry.")
     private @Nullable Long toIndex;
 
+    @Option(
+            names = "--to-time",
+            paramLabel = "TIME",
+            description = "If FILE is an archive: restore it as of this time, such as 2027-01-05T10:15:00Z.")
+    private @Nullable OffsetDateTime toTime;
+
     @Override
     public Integer call() throws CommandFailure {
         Member self = SoleMember.of(id, address);
-        if (survivor != null) {
-            replay(self, List.of(survivor));
+        if (toTime != null && (toIndex != null || !RecoveryPoint.isArchive(file))) {
+            throw new CommandFailure(ExitCode.USAGE, "--to-time needs an archive, and excludes --to-index");
+        } else if (RecoveryPoint.isArchive(file)) {
+            replay(self, RecoveryPoint.in(file, toIndex, toTime == null ? null : toTime.toInstant()));
+        } else if (survivor != null) {
+            replay(self, new RecoveryPoint(file, List.of(), toIndex, List.of()));
         } else if (toIndex != null) {
-            throw new CommandFailure(ExitCode.USAGE, "--to-index needs --replay");
+            throw new CommandFailure(ExitCode.USAGE, "--to-index needs --replay or an archive");
         } else if (allGroups) {
             restoreAll(self);
         } else if (allowIncomplete) {
@@ -78,15 +90,19 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
         new ClusterRestore(file, tolerance, output()).run(data, self, Optional.ofNullable(cluster));
     }
 
-    /** Restores the backup and the entries after it, which these directories hold in this order. */
-    private void replay(Member self, List<Path> logs) throws CommandFailure {
+    /** Restores the backup and the entries after it, from an archive and then from the survivor. */
+    private void replay(Member self, RecoveryPoint point) throws CommandFailure {
         if (allGroups || allowIncomplete || group.id().isPresent()) {
             throw new CommandFailure(ExitCode.USAGE, Replay.NO_HOSTS);
         }
+        file = point.backup();
         requireFile();
-        try (Replay replay = new Replay(file, toIndex)) {
-            for (Path log : logs) {
-                replay.continueWith(log);
+        try (Replay replay = new Replay(file, point.index())) {
+            replay.continueWithArchive(point.logs(), point.notes());
+            if (survivor != null && !point.logs().isEmpty() && replay.hasReachedTarget()) {
+                replay.lookBeyond(survivor);
+            } else if (survivor != null) {
+                replay.continueWith(survivor);
             }
             replay.requireTarget();
             ExportedSnapshot backup = seed((identity, snapshot, contents) ->

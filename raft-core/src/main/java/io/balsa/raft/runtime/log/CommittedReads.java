@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.log;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.runtime.agent.AbstractAgent;
+import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.storage.EntryRun;
 import java.util.List;
 import java.util.Set;
@@ -19,12 +20,14 @@ public final class CommittedReads {
 
     private final LoadAgent load;
     private final Executor results;
+    private final Completer completer;
     private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
-    public CommittedReads(LoadAgent load, Executor results) {
+    public CommittedReads(LoadAgent load, Executor results, Completer completer) {
         this.load = load;
         this.results = results;
+        this.completer = completer;
         AbstractAgent.afterAll(List.of(load), this::stop);
     }
 
@@ -36,12 +39,11 @@ public final class CommittedReads {
         CompletableFuture<List<EntryRun>> future = new OwnedFuture<>();
         pending.add(future);
         load.queue(() -> {
-            pending.remove(future);
             try {
                 List<EntryRun> runs = read.get();
-                results.execute(() -> future.complete(runs));
+                finish(future, () -> completer.complete(future, runs));
             } catch (RuntimeException e) {
-                results.execute(() -> future.completeExceptionally(e));
+                finish(future, () -> completer.fail(future, e));
             }
         });
         if (stopped) {
@@ -50,8 +52,16 @@ public final class CommittedReads {
         return future;
     }
 
-    private void stop() {
+    private void finish(CompletableFuture<?> future, Runnable completion) {
+        results.execute(() -> {
+            pending.remove(future);
+            completion.run();
+        });
+    }
+
+    /** Fails the pending reads, once the load agent has ended or hangs. */
+    public void stop() {
         stopped = true;
-        pending.forEach(future -> future.completeExceptionally(new NodeStoppedException("the node has stopped")));
+        pending.forEach(future -> completer.fail(future, new NodeStoppedException("the node has stopped")));
     }
 }
