@@ -72,6 +72,7 @@ nav:
       - operating/verifying.md
       - operating/troubleshooting.md
       - operating/backup.md
+      - operating/archive.md
       - operating/recovery.md
       - operating/database-recovery.md
   - Reference:

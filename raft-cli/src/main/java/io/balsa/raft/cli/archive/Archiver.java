@@ -83,8 +83,8 @@ final class Archiver implements AutoCloseable {
         Follower.Progress progress;
         try {
             progress = follow();
-        } catch (StorageFullException e) {
-            prune();
+        } catch (IOException | StorageException e) {
+            prune(); // which may free the space that the write lacked
             throw e;
         }
         if (download != null) {

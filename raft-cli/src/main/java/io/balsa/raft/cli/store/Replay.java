@@ -12,6 +12,7 @@ import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSource;
+import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.storage.file.OfflineStore;
 import io.balsa.raft.storage.file.StoreInspection;
@@ -99,12 +100,18 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
     /** Adds the logs of an archive's generations, which hold only committed entries. */
     void continueWithArchive(List<Path> logs, List<String> notes) throws CommandFailure {
         warnings.addAll(notes);
-        for (Path log : logs) {
-            if (!hasReachedTarget()) {
-                continueWith(log);
-                committed = end.last.index();
-            } else if (log.equals(logs.get(logs.size() - 1))) {
-                lookBeyond(log);
+        int used = 0;
+        while (used < logs.size() && !hasReachedTarget()) {
+            continueWith(logs.get(used++));
+            committed = end.last.index();
+        }
+        for (int later = logs.size() - 1; later >= used; later--) {
+            try {
+                lookBeyond(logs.get(later));
+                return; // its state lists every earlier skip
+            } catch (CommandFailure | StorageException e) {
+                warnings.add(String.valueOf(e.getMessage()));
+                skips.onCorruptSource();
             }
         }
     }
@@ -113,7 +120,7 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         return target != null && end.last.index() == target;
     }
 
-    /** Learns what a later log of the same history knows about the time after the target. It need not join the entries. */
+    /** Learns the skips and the term from a later log of the same history. It need not join the entries. */
     void lookBeyond(Path directory) throws CommandFailure {
         try (StoreInspection store = StoreInspection.of(directory)) {
             StoreReport report = store.overview(StoreInspection.Progress.NONE);
@@ -121,6 +128,10 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
             GroupState latest = known.advance(store, report.log().last().index()).group;
             requireSameHistory(directory, latest.history());
             highestTerm = Math.max(highestTerm, report.log().last().term());
+            skips.addFrom(latest);
+            if (!report.refusals().isEmpty()) {
+                skips.onCorruptSource();
+            }
         } catch (IOException e) {
             throw new CommandFailure("cannot read " + directory + ": " + LogSnapshotCommand.reasonOf(e));
         }
