@@ -19,6 +19,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.Directories;
 import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.identity.History;
@@ -36,6 +37,7 @@ import io.balsa.raft.storage.file.NioDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +46,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -140,6 +145,40 @@ class ReplayedSkipsTest {
         assertThat(restored.status().lastIndex()).isEqualTo(poison);
     }
 
+    /** The first generation ends at the command, as if the archive had been away, so only the second knows of the skip. */
+    @Test
+    void anArchiveFindsTheRecordInALaterGeneration() throws Exception {
+        Path archive = directory.resolve("archive");
+        Path first = archive.resolve("generation-000000000");
+        Files.createDirectories(first.resolve("log"));
+        String setting = failInOldCluster(7);
+        for (Path file : Directories.list(data(1), name -> true)) {
+            Files.copy(file, first.resolve("log").resolve(file.getFileName()));
+        }
+        skipInOldCluster(7, setting);
+        System.setProperty(SKIP, setting);
+        String cluster = serve(start(1));
+        Path later = directory.resolve("later");
+        ExecutorService archiver = Executors.newSingleThreadExecutor();
+        try {
+            var unused = archiver.submit(() -> balsa("archive", later.toString(), "--cluster", cluster));
+            soon().until(() -> later.resolve("generation-000000001/times").toFile().length() > 0);
+        } finally {
+            archiver.shutdownNow();
+            assertThat(archiver.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
+        }
+        nodes.stop(1);
+        System.clearProperty(SKIP);
+        Files.move(later.resolve("generation-000000001"), archive.resolve("generation-000000001"));
+        Files.move(directory.resolve("backup"), first.resolve("base.backup"));
+
+        balsa("restore", archive.toString(), "--to-index=" + poison, "--data=" + data(5), "--id=5", "--address=" + CounterCluster.peer(5))
+                .succeeded();
+
+        assertThat(add(start(5), 0)).isEqualTo(3);
+        assertThat(poisonsApplied).hasValue(0);
+    }
+
     @Test
     void belowLevel7TheRestoreRemindsOfTheSetting() {
         String setting = skipInOldCluster(6);
@@ -169,6 +208,12 @@ class ReplayedSkipsTest {
 
     /** Adds 1, takes the backup, adds 0, 0 and 2, skips a command, adds 4 and fixes the build. Returns the setting. */
     private String skipInOldCluster(int level) {
+        String setting = failInOldCluster(level);
+        skipInOldCluster(level, setting);
+        return setting;
+    }
+
+    private String failInOldCluster(int level) {
         beginLogAt(level);
         RaftNode first = start(1);
         first.awaitApplied(3).join(); // the membership with the store's id, which would otherwise shift later indexes
@@ -180,8 +225,10 @@ class ReplayedSkipsTest {
                 .orElseThrow();
         poison = failure.firstIndex();
         nodes.stop(1);
+        return failure.history() + ":" + poison + ":" + failure.term();
+    }
 
-        String setting = failure.history() + ":" + poison + ":" + failure.term();
+    private void skipInOldCluster(int level, String setting) {
         System.setProperty(SKIP, setting);
         RaftNode second = start(1);
         second.awaitApplied(poison + (level < 7 ? 1 : 2)).join();
@@ -189,7 +236,6 @@ class ReplayedSkipsTest {
         nodes.stop(1);
         System.clearProperty(SKIP);
         isFixed = true;
-        return setting;
     }
 
     private void beginLogAt(int level) {
