@@ -39,7 +39,6 @@ import io.balsa.raft.runtime.feature.watch.WatchSlots;
 import io.balsa.raft.runtime.health.CatchUpMonitor;
 import io.balsa.raft.runtime.health.Move;
 import io.balsa.raft.runtime.health.Watchdog;
-import io.balsa.raft.runtime.log.CommittedReads;
 import io.balsa.raft.runtime.log.CorruptEntries;
 import io.balsa.raft.runtime.log.LoadAgent;
 import io.balsa.raft.runtime.log.LogAgent;

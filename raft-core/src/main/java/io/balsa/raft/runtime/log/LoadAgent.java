@@ -108,7 +108,8 @@ public final class LoadAgent extends AbstractAgent {
         queue(() -> reader.accept(chunks.read(chunk)));
     }
 
-    void queue(Runnable read) {
+    /** Runs a read of the storage on this agent's thread. The caller bounds the reads that wait. */
+    public void queue(Runnable read) {
         reads.put(read);
         wake();
     }

@@ -1,8 +1,9 @@
-package io.balsa.raft.runtime.log;
+package io.balsa.raft.runtime;
 
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.runtime.agent.AbstractAgent;
+import io.balsa.raft.runtime.log.LoadAgent;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.storage.EntryRun;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /** Runs an archive's reads on the load thread, so that none overlaps the storage's close. A failed read never stops the node. */
-public final class CommittedReads {
+final class CommittedReads {
 
     private static final int MAX_PENDING = 8;
 
@@ -24,7 +25,7 @@ public final class CommittedReads {
     private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
-    public CommittedReads(LoadAgent load, Executor results, Completer completer) {
+    CommittedReads(LoadAgent load, Executor results, Completer completer) {
         this.load = load;
         this.results = results;
         this.completer = completer;
@@ -32,7 +33,7 @@ public final class CommittedReads {
     }
 
     /** Called by any thread. */
-    public CompletableFuture<List<EntryRun>> submit(Supplier<List<EntryRun>> read) {
+    CompletableFuture<List<EntryRun>> submit(Supplier<List<EntryRun>> read) {
         if (pending.size() >= MAX_PENDING) {
             return CompletableFuture.failedFuture(new RejectedExecutionException("too many reads of the log are waiting"));
         }
@@ -60,7 +61,7 @@ public final class CommittedReads {
     }
 
     /** Fails the pending reads, once the load agent has ended or hangs. */
-    public void stop() {
+    void stop() {
         stopped = true;
         pending.forEach(future -> completer.fail(future, new NodeStoppedException("the node has stopped")));
     }
