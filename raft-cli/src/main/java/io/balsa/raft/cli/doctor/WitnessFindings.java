@@ -71,7 +71,8 @@ record WitnessFindings(GroupFindings groups) {
                 .filter(replica -> !replica.isWitness() && !replica.hasOtherHistoryThan(group.current()))
                 .max(Comparator.comparingLong(Replica::lastIndex));
         if (best.isEmpty()) {
-            return "No full replica with data has answered; if all are lost, restore a backup";
+            return "No full replica with data has answered; if all are lost, restore a backup with 'restore FILE"
+                    + " --replay DIR', where DIR is the witness's directory, which holds later writes: do not empty it";
         }
         long lastIndex = best.get().lastIndex();
         String keep = ", which forcing loses; to keep them, start the witness beside node "

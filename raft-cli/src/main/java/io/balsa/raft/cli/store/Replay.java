@@ -1,6 +1,7 @@
 package io.balsa.raft.cli.store;
 
 import io.balsa.raft.ExportedSnapshot;
+import io.balsa.raft.cli.backup.GroupFile;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.identity.History;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
@@ -86,6 +87,7 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
     Replay(Path backup, @Nullable Long target) throws CommandFailure {
         this.target = target;
         try {
+            GroupFile.verify(backup, "");
             end = Point.ofBackup(backup);
         } catch (IOException e) {
             throw new CommandFailure("the snapshot in " + backup + " cannot be used: " + LogSnapshotCommand.reasonOf(e));
@@ -189,7 +191,10 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         if (target == null && store.isInUse()) {
             warnings.add(directory + " is in use, so it may have later entries");
         }
-        if (target == null && !store.snapshots().stream().allMatch(at -> at.index() <= have || holds(store, log, at))) {
+        // A crash while the node installed a snapshot leaves its old log, whose end may have been replaced.
+        if (report.snapshots().stream()
+                .map(StoreReport.Snapshot::last)
+                .anyMatch(at -> at.index() > have && (target == null || at.index() <= to) && !holds(store, log, at))) {
             throw new CommandFailure("the log in " + directory + " does not reach that node's newest snapshot, so it lacks"
                     + " committed entries; use another node's directory, or give --to-index " + Math.min(committed, last)
                     + " to accept their loss");

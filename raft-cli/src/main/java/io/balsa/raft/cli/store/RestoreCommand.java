@@ -97,6 +97,9 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
         }
         file = point.backup();
         requireFile();
+        if (survivor != null && survivor.toAbsolutePath().normalize().equals(data.toAbsolutePath().normalize())) {
+            throw new CommandFailure(ExitCode.USAGE, "the replay reads " + survivor + "; restore into another directory");
+        }
         try (Replay replay = new Replay(file, point.index())) {
             replay.continueWithArchive(point.logs(), point.notes());
             if (survivor != null && !point.logs().isEmpty() && replay.hasReachedTarget()) {

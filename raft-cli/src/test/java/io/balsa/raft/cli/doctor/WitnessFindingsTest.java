@@ -49,7 +49,7 @@ class WitnessFindingsTest {
                         diagnose(report(3, 3, 1, 20), report(3, 3, 2, 0), report(3, 3, 3, 0)),
                         diagnose(report(3, 2, 1, 20), report(3, 2, 2, 0), report(3, 2, 3, 0))))
                 .allSatisfy(diagnosis -> assertThat(diagnosis.sentence())
-                        .contains("never force it", "restore a backup")
+                        .contains("never force it", "restore a backup", "--replay DIR")
                         .doesNotContain("force-membership"));
     }
 

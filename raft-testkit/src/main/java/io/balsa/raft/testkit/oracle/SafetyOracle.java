@@ -18,6 +18,7 @@ import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
@@ -99,6 +100,18 @@ public final class SafetyOracle implements ServerEvents {
         fork.sessions.copyPrefixOf(sessions, committedLog.termAt(1), index);
         fork.time.copyPrefixOf(time, index);
         return fork;
+    }
+
+    /** Whether exactly these entries were committed right after this index. */
+    public boolean hasCommitted(long after, List<LogEntry> entries) {
+        if (after + entries.size() > committedLog.size()) {
+            return false;
+        }
+        long hash = committedLog.hashAt(after);
+        for (LogEntry entry : entries) {
+            hash = EntryHashes.mix(hash, EntryHashes.of(EntryRun.of(entry))[0]);
+        }
+        return hash == committedLog.hashAt(after + entries.size());
     }
 
     private ServerView view(NodeId id) {
