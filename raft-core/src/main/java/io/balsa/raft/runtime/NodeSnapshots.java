@@ -33,6 +33,7 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
     @Override
     public CompletableFuture<List<EntryRun>> committedEntries(LogPosition after, int maxBytes) {
         Objects.requireNonNull(after, "after");
+        // A log that begins right after the snapshot cannot show the term of that entry.
         LogPosition snapshot = latest().map(SnapshotInfo::last).orElse(LogPosition.ZERO);
         return runtime.lifecycle()
                 .ask(node -> node.replica.agents.committedReads.submit(

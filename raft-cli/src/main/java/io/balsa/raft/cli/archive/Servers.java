@@ -59,7 +59,7 @@ final class Servers implements Source, AutoCloseable {
                     return page;
                 }
             } catch (HttpCallException e) {
-                reasons.add(server + ": " + reasonOf(e));
+                reasons.add(e.status() == 0 ? reasonOf(e) : server + ": " + reasonOf(e)); // the former names the server
                 mayPass |= !(e.isAccessDenied() || e.status() == 404 || e.status() == 409);
             }
         }

@@ -86,7 +86,7 @@ public final class CommitRecorder {
         }
     }
 
-    /** Reads entries that no leader can replace. Called on the load thread. The log may begin right after the snapshot. */
+    /** Reads entries that no leader can replace. Called on the load thread. */
     public List<EntryRun> read(LogPosition after, LogPosition snapshot, int maxBytes) {
         LogPosition last = committed;
         long index = after.index();
