@@ -12,6 +12,7 @@ import io.balsa.raft.fixtures.Launcher;
 import io.balsa.raft.fixtures.Ports;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.replay.ListServer.Store;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -100,6 +101,14 @@ class RecoveryPointDrillTest {
             assertHolds(part.read(), all.subList(0, all.indexOf(stop) + 1));
             assertThat(part.read()).hasSize(stop.position() + 1);
         }
+        try (ListServer archived = restoreFrom("@archive", store, "archived", "")) {
+            List<Long> list = archived.read();
+            assertThat(list.size()).isGreaterThanOrEqualTo(2 * WRITES_PER_STEP);
+            assertHolds(list, all.stream().filter(write -> write.position() < list.size()).toList());
+        }
+        try (ListServer both = restoreFrom("@archive", store, "both", " --replay @old3/raft")) {
+            assertHolds(both.read(), all);
+        }
         try (ListServer first = restore(store, "new1", " --replay @old3/raft");
                 ListServer second = new ListServer(
                         store, directory.resolve("new2"), 2, ports.get(7), node -> node.member(1, url(ports.get(6))).join())) {
@@ -130,6 +139,13 @@ class RecoveryPointDrillTest {
                 .timeout(PATIENCE)
                 .build()) {
             write(client, 100).join();
+            String witnessFirst = cluster.replace("--cluster ", "--cluster " + url(ports.get(5)) + ",");
+            ChildProcess archive = Launcher.java()
+                    .mainClass(BalsaMain.class)
+                    .with(words("archive @archive" + witnessFirst))
+                    .start(directory, "archive");
+            processes.add(archive);
+            awaitMark();
             for (int i = 0; i < WRITERS; i++) {
                 keepWriting(client);
             }
@@ -137,11 +153,14 @@ class RecoveryPointDrillTest {
             balsa("backup @bank.backup" + cluster);
             awaitWrites();
             write(client, 900_000).join();
+            awaitMark();
+            awaitMark(); // the first may predate the large command
             balsa("snapshot --tls-authorities @tls.crt --cluster " + url(ports.get(5)));
             processes.get(0).kill();
             awaitWrites(); // from here on, every quorum includes the witness
             processes.get(1).kill();
             processes.get(2).kill();
+            archive.kill();
         }
         Directories.delete(directory.resolve("old1"));
         Directories.delete(directory.resolve("old2"));
@@ -159,14 +178,24 @@ class RecoveryPointDrillTest {
                         acknowledged.add(new Acknowledged(id, applied.index(), (int) ListServer.number(applied.result()))));
     }
 
+    private void awaitMark() {
+        File times = directory.resolve("archive/generation-000000001/times").toFile();
+        long bytes = times.length();
+        await().atMost(PATIENCE).until(() -> times.length() > bytes);
+    }
+
     private void awaitWrites() {
         int goal = acknowledged.size() + WRITES_PER_STEP;
         await().atMost(PATIENCE).until(() -> acknowledged.size() >= goal);
     }
 
     private ListServer restore(Store store, String home, String options) throws IOException {
+        return restoreFrom("@bank.backup", store, home, options);
+    }
+
+    private ListServer restoreFrom(String source, Store store, String home, String options) throws IOException {
         String address = url(ports.get(6));
-        balsa("restore @bank.backup --data @" + home + "/raft --id 1 --address " + address + options);
+        balsa("restore " + source + " --data @" + home + "/raft --id 1 --address " + address + options);
         ListServer server = new ListServer(store, directory.resolve(home), 1, ports.get(6), node -> node.member(1, address));
         await().atMost(PATIENCE).until(() -> server.node.status().isLeader());
         return server;
