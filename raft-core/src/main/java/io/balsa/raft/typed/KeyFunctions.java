@@ -81,12 +81,10 @@ final class KeyFunctions<K extends Comparable<? super K>, V> {
     /** Each function gets a copy of its own, because even reading a {@code ByteBuffer} would change the next function's keys. */
     private List<RowKeys.Found> keysOf(K key, byte[] row, @Nullable V decoded, Writer writer) {
         List<RowKeys.Found> found = new ArrayList<>(functions.size());
-        V intact = decoded;
         for (KeyFunction<K, V> function : functions) {
             int start = found.size();
             try {
-                V copy = intact == null ? decode(key, row) : intact;
-                intact = ImmutableTypes.has(copy) ? copy : null;
+                V copy = decoded != null && function.number() == 0 ? decoded : decode(key, row);
                 function.addKeys(codec.unshared(key), copy, found);
             } catch (OutOfMemoryError e) {
                 throw e;
