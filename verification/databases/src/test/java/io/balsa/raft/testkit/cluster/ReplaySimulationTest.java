@@ -78,7 +78,7 @@ class ReplaySimulationTest {
     @Tag("long")
     @Test
     void fixedSeeds() throws IOException {
-        sweep(LongStream.of(3, 1, 4));
+        sweep(LongStream.of(100, 117, 122));
 
         assertThat(seen).containsKeys("restored", "refused", "started");
     }
@@ -110,6 +110,8 @@ class ReplaySimulationTest {
             run.world().in(random.nextLong(run.plan().timing().chaosNanos()), () -> run.servers()
                     .forEach(server -> copies.add(server.diskFaults().withoutFaults(() -> save(server.disk().image())))));
         }
+        run.world().in(run.plan().timing().chaosNanos() / 30, () -> run.servers() // an early backup, which precedes the rollouts
+                .forEach(server -> server.node().ifPresent(node -> { var unused = node.snapshots().trigger(); })));
         run.runPhases();
 
         NavigableMap<Long, Path> backups = new TreeMap<>();
@@ -144,7 +146,7 @@ class ReplaySimulationTest {
         Result result = balsa(line.toArray());
 
         if (result.exitCode() != 0) {
-            boolean continuesBackup = base <= backup && backup <= target.orElse(end) && target.orElse(end) <= end
+            boolean continuesBackup = base <= backup && backup < end && backup <= target.orElse(end) && target.orElse(end) <= end
                     && old.filter(log -> isCommitted(run, base, log.between(base, backup))).isPresent();
             if (continuesBackup) {
                 assertThat(result.err()).containsAnyOf("no history id", "newest snapshot");
