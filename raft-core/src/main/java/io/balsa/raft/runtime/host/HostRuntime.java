@@ -306,7 +306,7 @@ public final class HostRuntime implements RaftHost {
         }
         initial.members().values().forEach(member -> checkAddress(member.address()));
         List<String> problems =
-                NewAddresses.of(parts.transport()).problems(initial.members().values());
+                loader.call(() -> NewAddresses.of(parts.transport())).problems(initial.members().values());
         if (bootstraps && !problems.isEmpty() && !groups().contains(group)) {
             throw new IllegalArgumentException(String.join("; ", problems));
         }

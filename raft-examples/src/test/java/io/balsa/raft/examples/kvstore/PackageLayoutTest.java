@@ -44,6 +44,7 @@ final class PackageLayoutTest {
                         entry("service", List.of("load", "protobuf")),
                         entry("node", List.of("support", "measure", "load", "service")),
                         entry("cluster", List.of("support", "measure", "load", "report", "service", "node")),
+                        entry("index", List.of("support", "report")),
                         entry("page", List.of("report")),
                         entry("round", List.of("support", "measure"))));
     }
