@@ -79,10 +79,10 @@ class KvAdminIT extends ProcessClusterFixture {
 
         String server = cluster.client(1).toString();
         Result exported = Jar.run(directory, "snapshot", "--export", file.toString(), "--cluster", server);
-        assertThat(exported.err()).isEmpty();
+        assertThat(errorsOf(exported)).isEmpty();
         assertThat(exported.out()).startsWith("snapshot up to index ").contains(", in " + file);
         Result again = Jar.run(directory, "snapshot", "--export", file.toString(), "--cluster", server);
-        assertThat(again.err()).isEqualTo(lines("kvstore: the file " + file + " already exists"));
+        assertThat(errorsOf(again)).isEqualTo(lines("kvstore: the file " + file + " already exists"));
 
         client.put("after", new byte[] {2});
         try (LocalCluster seeded = seeded(file)) {
@@ -93,7 +93,7 @@ class KvAdminIT extends ProcessClusterFixture {
                     new KvClient(List.of(seeded.client(2)), Duration.ofSeconds(20), KvClient.UnknownOutcome.FAIL);
             assertThat(own.getLocal("before")).hasValue(new byte[] {1});
             Result added = Jar.run(directory, "add", "2", seeded.raftAddress(2).toString(), "--cluster", server);
-            assertThat(added.err()).isEmpty();
+            assertThat(errorsOf(added)).isEmpty();
             assertThat(own.get("after")).hasValue(new byte[] {2});
             seeded.kill(2);
             assertThat(Jar.run(directory, withSeed(file, "1").toArray(String[]::new))
@@ -181,9 +181,14 @@ class KvAdminIT extends ProcessClusterFixture {
         }
     }
 
+    /** Standard error without the notices of a command that a slow machine has kept waiting. */
+    private static String errorsOf(Result run) {
+        return run.err().replaceAll("(?m)^kvstore: still waiting after \\d+ s: .*\\R", "");
+    }
+
     private void assertRefused(String reason, String... arguments) {
         Result run = command(arguments);
-        assertThat(run.err()).startsWith("kvstore: refused (" + reason + "): ").hasLineCount(1);
+        assertThat(errorsOf(run)).startsWith("kvstore: refused (" + reason + "): ").hasLineCount(1);
         assertThat(run.out()).isEmpty();
         assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
     }
