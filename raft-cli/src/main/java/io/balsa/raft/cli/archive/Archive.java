@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 
 /** A directory of numbered {@linkplain Generation generations} of one history. */
 record Archive(Disk disk) {
@@ -71,20 +72,37 @@ record Archive(Disk disk) {
     }
 
     /**
-     * Deletes the generations before the newest one that reaches back to the horizon, and whatever a crash left unpublished. No draft
-     * may be in use.
+     * Deletes the generations before the newest intact one that reaches back to the horizon, and whatever a crash left unpublished. A
+     * generation with a mark after the horizon stays, because a later one's clock may have been behind. No draft may be in use.
      */
-    void prune(Instant horizon) throws IOException {
-        boolean isCovered = false;
-        List<Generation> all = directories();
-        for (int i = all.size() - 1; i >= 0; i--) {
-            Generation generation = all.get(i);
-            if (isCovered || !generation.isPublished()) {
+    void prune(Instant horizon, Consumer<String> report) throws IOException {
+        List<Generation> expired = new ArrayList<>();
+        for (Generation generation : directories()) {
+            if (!generation.isPublished()) {
                 generation.delete();
-            } else {
-                isCovered = generation.marks().first().stream()
-                        .anyMatch(mark -> mark.time().isBefore(horizon));
+                continue;
             }
+            Marks marks = generation.marks();
+            boolean reachesBack = marks.first().stream().anyMatch(mark -> mark.time().isBefore(horizon));
+            if (reachesBack && !expired.isEmpty() && hasIntactBackup(generation, report)) {
+                for (Generation older : expired) {
+                    older.delete();
+                }
+                expired.clear();
+            }
+            if (reachesBack ? marks.last().orElseThrow().time().isBefore(horizon) : marks.first().isEmpty()) {
+                expired.add(generation);
+            }
+        }
+    }
+
+    private static boolean hasIntactBackup(Generation generation, Consumer<String> report) {
+        try {
+            var unused = generation.backup().verified();
+            return true;
+        } catch (IOException e) {
+            report.accept("the backup of " + generation.name() + " is unusable, so the generation before it stays: " + e.getMessage());
+            return false;
         }
     }
 }

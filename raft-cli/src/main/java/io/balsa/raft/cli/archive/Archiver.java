@@ -185,7 +185,7 @@ final class Archiver implements AutoCloseable {
     private void prune() throws IOException {
         if (download == null) {
             pruned = clock.instant();
-            archive.prune(follower == null ? Instant.MIN : pruned.minus(settings.keep));
+            archive.prune(follower == null ? Instant.MIN : pruned.minus(settings.keep), report);
         }
     }
 

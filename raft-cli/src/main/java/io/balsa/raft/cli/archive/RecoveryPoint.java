@@ -67,24 +67,28 @@ public record RecoveryPoint(Path backup, List<Path> logs, @Nullable Long index, 
                 + "; see 'archive check --verify'");
     }
 
-    /** The last mark that is not after the time. If the clock was set back and passed the time twice, the first pass counts. */
+    /**
+     * The last mark that is not after the time. If the clock was set back near that time, the first pass counts. A time after the newest mark
+     * is refused, because the archive may lack the writes before it.
+     */
     static Marks.Mark markAt(List<Generation> all, Instant time) throws IOException, CommandFailure {
         Marks.Mark before = null;
         for (Generation generation : all) {
             for (Marks.Mark mark : generation.marks().all()) {
-                if (!mark.time().isAfter(time)) {
-                    before = mark;
-                } else if (before != null && isClose(before, time)) {
+                boolean endsPass = before != null && (mark.time().isAfter(time) || mark.time().isBefore(before.time()));
+                if (before != null && endsPass && isClose(before, time)) {
                     return before;
+                } else if (!mark.time().isAfter(time)) {
+                    before = mark;
                 }
             }
         }
-        if (before == null || !isClose(before, time)) {
-            throw new CommandFailure("the archive was not following the cluster at " + time + "; "
-                    + (before == null ? "it has no mark before that" : "its last mark before that is index " + before.index() + " at " + before.time())
-                    + ". See 'archive check', and choose another time or --to-index");
+        if (before != null && before.time().equals(time)) {
+            return before;
         }
-        return before;
+        throw new CommandFailure("the archive was not following the cluster at " + time + "; "
+                + (before == null ? "it has no mark before that" : "its last mark before that is index " + before.index() + " at " + before.time())
+                + ". See 'archive check', and choose another time or --to-index");
     }
 
     private static boolean isClose(Marks.Mark mark, Instant time) {

@@ -12,12 +12,15 @@ import io.balsa.raft.storage.StorageException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.Option;
 
 /** {@code balsa restore}: seeds a store from a backup and makes its node the only member. */
@@ -54,8 +57,20 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
     @Option(
             names = "--to-time",
             paramLabel = "TIME",
+            converter = ZonedTime.class,
             description = "If FILE is an archive: restore it as of this time, such as 2027-01-05T10:15:00Z.")
     private @Nullable OffsetDateTime toTime;
+
+    static final class ZonedTime implements ITypeConverter<OffsetDateTime> {
+        @Override
+        public OffsetDateTime convert(String text) {
+            try {
+                return OffsetDateTime.parse(text);
+            } catch (DateTimeParseException e) {
+                throw new TypeConversionException("write a date, a time and a zone, such as 2027-01-05T10:15:00Z or 2027-01-05T11:15:00+01:00");
+            }
+        }
+    }
 
     @Override
     public Integer call() throws CommandFailure {

@@ -124,6 +124,7 @@ class ArchiveCommandTest {
         assertThat(restoredCount("--replay", directory.resolve("data"))).isEqualTo(28);
         assertRefused("no mark before that", "--to-time", before.minusSeconds(3600));
         assertRefused("was not following", "--to-time", before.plusSeconds(3600));
+        assertRefused("a time and a zone", "--to-time", "2027-01-05T10:15:00");
         assertRefused("no intact backup at or before index 0", "--to-index", 0);
         assertRefused("the entries end at", "--to-index", last);
         assertRefused("excludes --to-index", "--to-index", good, "--to-time", before);

@@ -260,6 +260,59 @@ class ArchiverTest {
     }
 
     @Test
+    void aGenerationStaysIfTheNextBackupIsCorrupt() throws Exception {
+        World world = new World();
+        world.run(4);
+        world.nextGeneration();
+        world.nextGeneration();
+        try (DiskFile file = world.archive.generations().get(1).disk().open(Generation.BACKUP)) {
+            file.writeAll(US_ASCII.encode("rot"), file.size() - 8);
+        }
+
+        world.now = world.now.plus(Duration.ofMinutes(31));
+        world.run(2);
+
+        assertThat(world.archive.generations()).hasSize(3);
+        assertThat(world.said).anyMatch(line -> line.startsWith("the backup of generation-000000002 is unusable"));
+    }
+
+    @Test
+    void aMarkFromAClockThatWasBehindDeletesNoRecentGeneration() throws Exception {
+        World world = new World();
+        world.run(4);
+        Instant right = world.now;
+        world.now = right.minus(Duration.ofDays(10));
+        world.run(4);
+        assertThat(world.archive.generations()).hasSize(2);
+
+        world.archive.prune(right.minus(KEEP), world.said::add);
+
+        assertThat(world.archive.generations()).hasSize(2);
+    }
+
+    @Test
+    void aTimeAfterTheNewestMarkIsRefused() throws Exception {
+        World world = new World();
+        world.run(4);
+        List<Generation> all = world.archive.generations();
+
+        assertThat(RecoveryPoint.markAt(all, world.now).index()).isEqualTo(world.committed);
+        assertThatThrownBy(() -> RecoveryPoint.markAt(all, world.now.plusSeconds(2)))
+                .hasMessageContaining("its last mark before that is index " + world.committed);
+    }
+
+    @Test
+    void aTimeJustBeforeTheClockWasSetBackMeansTheFirstPass() throws Exception {
+        World world = new World();
+        world.run(4);
+        Instant time = world.now.plusMillis(500);
+        world.now = world.now.minusSeconds(3);
+        world.run(6);
+
+        assertThat(RecoveryPoint.markAt(world.archive.generations(), time).index()).isEqualTo(112);
+    }
+
+    @Test
     void aGapIsReportedAndHeals() throws Exception {
         World world = new World();
         world.run(4);
@@ -345,7 +398,7 @@ class ArchiverTest {
         world.run(3);
 
         List<Generation> all = world.archive.generations();
-        assertThat(RecoveryPoint.markAt(all, left.plusMillis(999))).isEqualTo(new Marks.Mark(left, 112));
+        assertThat(RecoveryPoint.markAt(all, left)).isEqualTo(new Marks.Mark(left, 112));
         assertThat(RecoveryPoint.markAt(all, left.minusMillis(1)).index()).isEqualTo(109);
         assertThatThrownBy(() -> RecoveryPoint.markAt(all, world.now)).hasMessageContaining("was not following");
     }
