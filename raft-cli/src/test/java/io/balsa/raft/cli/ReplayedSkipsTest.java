@@ -100,12 +100,14 @@ class ReplayedSkipsTest {
         assertThat(add(start(5), 0)).isEqualTo(sum);
         nodes.stop(5);
         RaftNode restored = start(5);
-        RaftNode joiner = nodes.start(builder(6).member(5, CounterCluster.peer(5)).join());
-        soon().ignoreExceptions().until(() -> restored.membership()
-                .addLearner(6, CounterCluster.peer(6))
-                .join()
-                .members()
-                .containsKey(NodeId.of(6)));
+        RaftNode joiner =
+                nodes.start(builder(6).member(5, CounterCluster.peer(5)).join());
+        soon().ignoreExceptions()
+                .until(() -> restored.membership()
+                        .addLearner(6, CounterCluster.peer(6))
+                        .join()
+                        .members()
+                        .containsKey(NodeId.of(6)));
 
         assertThat(add(restored, 8)).isEqualTo(sum + 8);
         joiner.awaitApplied(restored.status().lastIndex()).join();
@@ -113,7 +115,8 @@ class ReplayedSkipsTest {
         assertThat(poisonsApplied).hasValue(0);
         assertThat(restored.divergences()).isEmpty();
         assertThat(facts(joiner).loggedSkips()).isEqualTo(offset < 0 ? List.of() : List.of(poison));
-        assertThat(printed.contains("it skips the commands at [" + poison + "]")).isEqualTo(offset >= 0);
+        assertThat(printed.contains("it skips the commands at [" + poison + "]"))
+                .isEqualTo(offset >= 0);
         assertThat(printed).doesNotContain(REMINDER);
     }
 
@@ -162,7 +165,8 @@ class ReplayedSkipsTest {
         ExecutorService archiver = Executors.newSingleThreadExecutor();
         try {
             var unused = archiver.submit(() -> balsa("archive", later.toString(), "--cluster", cluster));
-            soon().until(() -> later.resolve("generation-000000001/times").toFile().length() > 0);
+            soon().until(() ->
+                    later.resolve("generation-000000001/times").toFile().length() > 0);
         } finally {
             archiver.shutdownNow();
             assertThat(archiver.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
@@ -172,7 +176,13 @@ class ReplayedSkipsTest {
         Files.move(later.resolve("generation-000000001"), archive.resolve("generation-000000001"));
         Files.move(directory.resolve("backup"), first.resolve("base.backup"));
 
-        balsa("restore", archive.toString(), "--to-index=" + poison, "--data=" + data(5), "--id=5", "--address=" + CounterCluster.peer(5))
+        balsa(
+                        "restore",
+                        archive.toString(),
+                        "--to-index=" + poison,
+                        "--data=" + data(5),
+                        "--id=5",
+                        "--address=" + CounterCluster.peer(5))
                 .succeeded();
 
         assertThat(add(start(5), 0)).isEqualTo(3);
@@ -202,8 +212,8 @@ class ReplayedSkipsTest {
         node.snapshots().thresholds(0, 0, /* trailingEntries= */ 0);
         node.snapshots().trigger().join();
 
-        soon().untilAsserted(() -> assertThat(balsa("doctor", "--cluster", cluster).out())
-                .contains("index " + poison + " " + note));
+        soon().untilAsserted(() ->
+                assertThat(balsa("doctor", "--cluster", cluster).out()).contains("index " + poison + " " + note));
     }
 
     /** Adds 1, takes the backup, adds 0, 0 and 2, skips a command, adds 4 and fixes the build. Returns the setting. */
@@ -251,7 +261,8 @@ class ReplayedSkipsTest {
     }
 
     private String replay(String... options) {
-        List<String> arguments = new ArrayList<>(List.of("restore", directory.resolve("backup").toString()));
+        List<String> arguments =
+                new ArrayList<>(List.of("restore", directory.resolve("backup").toString()));
         arguments.addAll(List.of("--replay", data(1).toString(), "--data", data(5).toString()));
         arguments.addAll(List.of("--id", "5", "--address", CounterCluster.peer(5)));
         arguments.addAll(List.of(options));

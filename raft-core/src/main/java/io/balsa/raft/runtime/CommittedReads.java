@@ -35,7 +35,8 @@ final class CommittedReads {
     /** Called by any thread. */
     CompletableFuture<List<EntryRun>> submit(Supplier<List<EntryRun>> read) {
         if (pending.size() >= MAX_PENDING) {
-            return CompletableFuture.failedFuture(new RejectedExecutionException("too many reads of the log are waiting"));
+            return CompletableFuture.failedFuture(
+                    new RejectedExecutionException("too many reads of the log are waiting"));
         }
         CompletableFuture<List<EntryRun>> future = new OwnedFuture<>();
         pending.add(future);

@@ -108,7 +108,9 @@ final class KeyFunction<K extends Comparable<? super K>, V> {
         for (int position = 0; position < parts.size(); position++) {
             Set<String> types = typesInTests.getOrDefault(position, Set.of());
             Object part = parts.get(position);
-            if (part != null && !types.isEmpty() && !types.contains(part.getClass().getSimpleName())) {
+            if (part != null
+                    && !types.isEmpty()
+                    && !types.contains(part.getClass().getSimpleName())) {
                 throw new IllegalArgumentException(description + " cannot find " + RowCodec.shown(start)
                         + ", because its keys have a " + String.join(" or ", new TreeSet<>(types)) + " at position "
                         + position);

@@ -118,7 +118,9 @@ class IndexMistakesTest {
     void aFunctionThatChangesItsCopyAffectsNoOtherIndex() throws IOException {
         class Buffers extends TypedStateMachine<String, String, String, String> {
             final StateTable<Long, ByteBuffer> rows = declareTable(
-                    "rows", Codec.int64(), Codec.of(value -> new byte[] {value.get(0), value.get(1)}, ByteBuffer::wrap));
+                    "rows",
+                    Codec.int64(),
+                    Codec.of(value -> new byte[] {value.get(0), value.get(1)}, ByteBuffer::wrap));
             final TableIndex<Long, ByteBuffer> first = rows.index("first", (key, value) -> Key.of(value.get()));
             final TableIndex<Long, ByteBuffer> second = rows.index("second", (key, value) -> Key.of(value.get()));
 

@@ -103,8 +103,8 @@ class IndexesOnANodeTest {
 
     private void assertOnlyTheIndexIsUnreadable() {
         TableIndex<Long, Long> index = machine.byValue.with(9);
-        List<Runnable> reads =
-                List.of(index::isEmpty, index::first, () -> index.forEach(row -> {}), index::keys, () -> index.page("", 1));
+        List<Runnable> reads = List.of(
+                index::isEmpty, index::first, () -> index.forEach(row -> {}), index::keys, () -> index.page("", 1));
         reads.forEach(read -> assertThatIllegalStateException()
                 .isThrownBy(read::run)
                 .withMessageStartingWith("index by-value of table rows has no key for row 4")

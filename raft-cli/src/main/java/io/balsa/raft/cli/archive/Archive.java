@@ -83,14 +83,17 @@ record Archive(Disk disk) {
                 continue;
             }
             Marks marks = generation.marks();
-            boolean reachesBack = marks.first().stream().anyMatch(mark -> mark.time().isBefore(horizon));
+            boolean reachesBack =
+                    marks.first().stream().anyMatch(mark -> mark.time().isBefore(horizon));
             if (reachesBack && !expired.isEmpty() && hasIntactBackup(generation, report)) {
                 for (Generation older : expired) {
                     older.delete();
                 }
                 expired.clear();
             }
-            if (reachesBack ? marks.last().orElseThrow().time().isBefore(horizon) : marks.first().isEmpty()) {
+            if (reachesBack
+                    ? marks.last().orElseThrow().time().isBefore(horizon)
+                    : marks.first().isEmpty()) {
                 expired.add(generation);
             }
         }
@@ -101,7 +104,8 @@ record Archive(Disk disk) {
             var unused = generation.backup().verified();
             return true;
         } catch (IOException e) {
-            report.accept("the backup of " + generation.name() + " is unusable, so the generation before it stays: " + e.getMessage());
+            report.accept("the backup of " + generation.name() + " is unusable, so the generation before it stays: "
+                    + e.getMessage());
             return false;
         }
     }

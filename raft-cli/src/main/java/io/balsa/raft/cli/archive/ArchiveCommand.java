@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
 /** {@code balsa archive}, whose subcommand is {@code run} unless another is named. */
 @Command(
         name = "archive",
-        description = "Keeps backups and the log after them, for a restore to any second. 'archive DIR' means 'archive run DIR'.",
+        description =
+                "Keeps backups and the log after them, for a restore to any second. 'archive DIR' means 'archive run DIR'.",
         preprocessor = ArchiveCommand.RunByDefault.class,
         subcommands = {ArchiveCommand.Run.class, CheckCommand.class})
 public final class ArchiveCommand {
@@ -36,7 +37,8 @@ public final class ArchiveCommand {
         @Override
         @SuppressWarnings("JdkObsolete") // picocli passes a Stack
         public boolean preprocess(Stack<String> words, CommandSpec command, ArgSpec none, Map<String, Object> info) {
-            boolean isNamed = !words.isEmpty() && Set.of("run", "check", "-h", "--help", "-V", "--version").contains(words.peek());
+            boolean isNamed = !words.isEmpty()
+                    && Set.of("run", "check", "-h", "--help", "-V", "--version").contains(words.peek());
             if (command.name().equals("archive") && !isNamed) {
                 words.push("run");
             }
@@ -44,7 +46,9 @@ public final class ArchiveCommand {
         }
     }
 
-    @Command(name = "run", description = "Copies the committed log until it is stopped. The cluster never waits for it.")
+    @Command(
+            name = "run",
+            description = "Copies the committed log until it is stopped. The cluster never waits for it.")
     static final class Run extends Subcommand {
 
         private static final Duration LONGEST_POLL = Duration.ofSeconds(1);
@@ -55,10 +59,16 @@ public final class ArchiveCommand {
         @Option(names = "--base-every", paramLabel = "DURATION", description = "Time between backups (default: 6h).")
         private Duration baseEvery = Duration.ofHours(6);
 
-        @Option(names = "--keep", paramLabel = "DURATION", description = "How far back a restore can go (default: 168h).")
+        @Option(
+                names = "--keep",
+                paramLabel = "DURATION",
+                description = "How far back a restore can go (default: 168h).")
         private Duration keep = Duration.ofDays(7);
 
-        @Option(names = "--poll", paramLabel = "DURATION", description = "Pause between reads of the log, up to 1s (default: 100ms).")
+        @Option(
+                names = "--poll",
+                paramLabel = "DURATION",
+                description = "Pause between reads of the log, up to 1s (default: 100ms).")
         private Duration poll = Duration.ofMillis(100);
 
         @Mixin
@@ -75,7 +85,8 @@ public final class ArchiveCommand {
             }
             DataPath.check("DIR", directory);
             Archive archive = new Archive(new NioDisk(directory));
-            Archiver.Settings settings = new Archiver.Settings(poll, baseEvery, keep, FileStorage.DEFAULT_SEGMENT_BYTES);
+            Archiver.Settings settings =
+                    new Archiver.Settings(poll, baseEvery, keep, FileStorage.DEFAULT_SEGMENT_BYTES);
             try (Servers servers = new Servers(options, directory);
                     Closeable ignored = archive.lock();
                     Archiver archiver = new Archiver(archive, servers, settings, InstantSource.system(), this::warn)) {

@@ -136,7 +136,8 @@ final class Archiver implements AutoCloseable {
         }
         Follower.Progress progress = current.poll();
         if (progress == Follower.Progress.GAP && !inGap) {
-            report.accept("GAP: no server has the entries after " + current.log.last().index() + "; taking a new backup");
+            report.accept(
+                    "GAP: no server has the entries after " + current.log.last().index() + "; taking a new backup");
         }
         inGap = progress == Follower.Progress.GAP;
         if (progress == Follower.Progress.CAUGHT_UP && !hasPassed(settings.baseEvery, based)) {
@@ -159,7 +160,9 @@ final class Archiver implements AutoCloseable {
             pending.done.join();
             Backup.Head base = pending.draft.backup().head();
             GenerationLog previous = follower == null ? null : follower.log;
-            if (previous != null && !inGap && previous.last().index() < base.info().index()) {
+            if (previous != null
+                    && !inGap
+                    && previous.last().index() < base.info().index()) {
                 download = pending;
                 return;
             }
@@ -168,7 +171,8 @@ final class Archiver implements AutoCloseable {
             close();
             open(pending.draft, base);
             mustOpen = false;
-            report.accept(pending.draft.name() + " begins with a backup up to index " + base.info().index());
+            report.accept(pending.draft.name() + " begins with a backup up to index "
+                    + base.info().index());
             pending.draft.gap().ifPresent(gap -> report.accept("GAP: only that backup is known to cover " + gap));
         } catch (CompletionException e) {
             report.accept("the archive cannot take a backup: " + e.getMessage());

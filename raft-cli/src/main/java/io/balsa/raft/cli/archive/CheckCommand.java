@@ -19,16 +19,24 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code balsa archive check}: lists the generations and gaps, and fails if an operator should look. */
-@Command(name = "check", description = "Lists an archive's generations and gaps. Fails if it is stale or corrupt, or has a recent gap.")
+@Command(
+        name = "check",
+        description = "Lists an archive's generations and gaps. Fails if it is stale or corrupt, or has a recent gap.")
 final class CheckCommand extends Subcommand {
 
     @Parameters(paramLabel = "DIR", description = "The archive, which may be running.")
     private Path directory = Path.of("");
 
-    @Option(names = "--max-age", paramLabel = "DURATION", description = "Fail if the newest time mark is older (default: 1m).")
+    @Option(
+            names = "--max-age",
+            paramLabel = "DURATION",
+            description = "Fail if the newest time mark is older (default: 1m).")
     private Duration maxAge = Duration.ofMinutes(1);
 
-    @Option(names = "--gap-age", paramLabel = "DURATION", description = "Fail for this long after a gap has healed (default: 1h).")
+    @Option(
+            names = "--gap-age",
+            paramLabel = "DURATION",
+            description = "Fail for this long after a gap has healed (default: 1h).")
     private Duration gapAge = Duration.ofHours(1);
 
     @Option(names = "--verify", description = "Also read every backup and log, and check their checksums.")
@@ -62,7 +70,8 @@ final class CheckCommand extends Subcommand {
         Optional<String> gap = generation.gap();
         if (gap.isPresent()) {
             out().println("GAP: only the next backup is known to cover " + gap.get());
-            if (marks.isEmpty() || Duration.between(marks.get(0).time(), Instant.now()).compareTo(gapAge) < 0) {
+            if (marks.isEmpty()
+                    || Duration.between(marks.get(0).time(), Instant.now()).compareTo(gapAge) < 0) {
                 problems.add("there is a recent gap before " + generation.name());
             }
         }
@@ -72,17 +81,24 @@ final class CheckCommand extends Subcommand {
             }
             newest = mark;
         }
-        Backup.Head base = verify ? generation.backup().verified() : generation.backup().head();
+        Backup.Head base =
+                verify ? generation.backup().verified() : generation.backup().head();
         out().println(generation.name() + ": backup at index " + base.info().index() + ", "
-                + (marks.isEmpty() ? "no marks" : "marks from " + inWords(marks.get(0)) + " to " + inWords(marks.get(marks.size() - 1))));
+                + (marks.isEmpty()
+                        ? "no marks"
+                        : "marks from " + inWords(marks.get(0)) + " to " + inWords(marks.get(marks.size() - 1))));
         if (verify) {
-            try (StoreInspection log = StoreInspection.of(directory.resolve(generation.name()).resolve(Generation.LOG))) {
+            try (StoreInspection log =
+                    StoreInspection.of(directory.resolve(generation.name()).resolve(Generation.LOG))) {
                 StoreReport report = log.overview(StoreInspection.Progress.NONE);
                 if (!report.isSound()) {
                     throw report.damage().get(0);
                 }
-                if (!marks.isEmpty() && report.log().last().index() < marks.get(marks.size() - 1).index()) {
-                    throw new IOException("its log ends at " + report.log().last().index() + ", before its last mark");
+                if (!marks.isEmpty()
+                        && report.log().last().index()
+                                < marks.get(marks.size() - 1).index()) {
+                    throw new IOException(
+                            "its log ends at " + report.log().last().index() + ", before its last mark");
                 }
             }
         }

@@ -40,7 +40,8 @@ final class Follower {
         Instant asked = clock.instant();
         LogPage page = source.after(log.last());
         Succession.requireHistory(log.base.historyId(), page.historyId());
-        if (page.status() == LogPage.Status.CONFLICT || page.readIndex() < log.last().index()) {
+        if (page.status() == LogPage.Status.CONFLICT
+                || page.readIndex() < log.last().index()) {
             throw Succession.rolledBack(log.last().index());
         }
         if (page.status() == LogPage.Status.GONE) {
@@ -48,7 +49,8 @@ final class Follower {
         }
         log.append(page.runs());
         Instant now = clock.instant();
-        // Under load a server's log trails its read index, so the previous poll sets the goal, unless that was long ago.
+        // Under load a server's log trails its read index, so the previous poll sets the goal, unless that was long
+        // ago.
         long goal = hasPassed(FRESH, previousPoll, now) ? page.readIndex() : previousReadIndex;
         previousPoll = asked;
         previousReadIndex = page.readIndex();

@@ -42,7 +42,9 @@ final class GenerationLog implements AutoCloseable {
                 .repairFromPeers(false)
                 .build();
         long storeId = WitnessStores.ofWitness(new SecureRandom().nextLong());
-        last = storage.open(new NodeIdentity(base.cluster(), OWNER, storeId), base.info().membership())
+        last = storage.open(
+                        new NodeIdentity(base.cluster(), OWNER, storeId),
+                        base.info().membership())
                 .last();
     }
 

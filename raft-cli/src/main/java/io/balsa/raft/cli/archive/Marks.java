@@ -25,8 +25,9 @@ record Marks(Disk disk, String file) {
     /** The archive was not following at a time whose last mark is older than this. */
     static final Duration TOLERANCE = Duration.ofSeconds(5);
 
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
+                    "uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
     private static final int TIME_BYTES = 24;
     private static final int TEXT_BYTES = TIME_BYTES + 1 + 19;
     private static final int LINE_BYTES = TEXT_BYTES + 1 + 8 + 1;
@@ -66,7 +67,8 @@ record Marks(Disk disk, String file) {
         try (DiskFile in = disk.open(file)) {
             ByteBuffer bytes = in.readAll(ByteBuffer.allocate(Math.toIntExact(in.size())), 0);
             return IntStream.range(0, bytes.limit() / LINE_BYTES)
-                    .mapToObj(i -> US_ASCII.decode(bytes.slice(i * LINE_BYTES, LINE_BYTES)).toString())
+                    .mapToObj(i -> US_ASCII.decode(bytes.slice(i * LINE_BYTES, LINE_BYTES))
+                            .toString())
                     .filter(line -> line.equals(line(line.substring(0, TEXT_BYTES))))
                     .map(line -> new Mark(
                             Instant.parse(line.substring(0, TIME_BYTES)),

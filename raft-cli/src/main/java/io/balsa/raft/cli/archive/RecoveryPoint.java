@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param index the last entry to restore; null for all
  * @param notes what the operator should know about the choice
  */
-public record RecoveryPoint(Path backup, List<Path> logs, @Nullable Long index, List<String> notes) {
+public record RecoveryPoint(
+        Path backup, List<Path> logs, @Nullable Long index, List<String> notes) {
 
     public static boolean isArchive(Path directory) throws CommandFailure {
         try {
@@ -28,7 +29,8 @@ public record RecoveryPoint(Path backup, List<Path> logs, @Nullable Long index, 
     }
 
     /** Chooses the newest intact backup that is old enough. At most one of the index and the time is given. */
-    public static RecoveryPoint in(Path directory, @Nullable Long toIndex, @Nullable Instant toTime) throws CommandFailure {
+    public static RecoveryPoint in(Path directory, @Nullable Long toIndex, @Nullable Instant toTime)
+            throws CommandFailure {
         try {
             List<Generation> all = Archive.reading(directory).generations();
             List<String> notes = new ArrayList<>();
@@ -39,12 +41,17 @@ public record RecoveryPoint(Path backup, List<Path> logs, @Nullable Long index, 
                 notes.add("it has the state of " + mark.time() + ", at index " + index);
             } else if (toIndex == null && !all.isEmpty()) {
                 notes.add("the archive is known to be complete up to "
-                        + all.get(all.size() - 1).marks().last().map(mark -> mark.time().toString()).orElse("its newest backup"));
+                        + all.get(all.size() - 1)
+                                .marks()
+                                .last()
+                                .map(mark -> mark.time().toString())
+                                .orElse("its newest backup"));
             }
             List<Path> needed = all.subList(firstFor(all, index, notes), all.size()).stream()
                     .map(generation -> directory.resolve(generation.name()))
                     .toList();
-            List<Path> logs = needed.stream().map(path -> path.resolve(Generation.LOG)).toList();
+            List<Path> logs =
+                    needed.stream().map(path -> path.resolve(Generation.LOG)).toList();
             return new RecoveryPoint(needed.get(0).resolve(Generation.BACKUP), logs, index, notes);
         } catch (IOException e) {
             throw unreadable(directory, e);
@@ -63,8 +70,8 @@ public record RecoveryPoint(Path backup, List<Path> logs, @Nullable Long index, 
                 notes.add("the backup of " + all.get(i).name() + " is unusable: " + e.getMessage());
             }
         }
-        throw new CommandFailure("the archive has no intact backup" + (index == null ? "" : " at or before index " + index)
-                + "; see 'archive check --verify'");
+        throw new CommandFailure("the archive has no intact backup"
+                + (index == null ? "" : " at or before index " + index) + "; see 'archive check --verify'");
     }
 
     /**
@@ -75,7 +82,8 @@ public record RecoveryPoint(Path backup, List<Path> logs, @Nullable Long index, 
         Marks.Mark before = null;
         for (Generation generation : all) {
             for (Marks.Mark mark : generation.marks().all()) {
-                boolean endsPass = before != null && (mark.time().isAfter(time) || mark.time().isBefore(before.time()));
+                boolean endsPass = before != null
+                        && (mark.time().isAfter(time) || mark.time().isBefore(before.time()));
                 if (before != null && endsPass && isClose(before, time)) {
                     return before;
                 } else if (!mark.time().isAfter(time)) {
@@ -87,7 +95,9 @@ public record RecoveryPoint(Path backup, List<Path> logs, @Nullable Long index, 
             return before;
         }
         throw new CommandFailure("the archive was not following the cluster at " + time + "; "
-                + (before == null ? "it has no mark before that" : "its last mark before that is index " + before.index() + " at " + before.time())
+                + (before == null
+                        ? "it has no mark before that"
+                        : "its last mark before that is index " + before.index() + " at " + before.time())
                 + ". See 'archive check', and choose another time or --to-index");
     }
 

@@ -31,7 +31,8 @@ final class Servers implements Source, AutoCloseable {
     private final Path archive;
     private final List<URI> servers;
     private final Set<URI> standalone = new HashSet<>();
-    private final ExecutorService downloads = Executors.newSingleThreadExecutor(task -> new Thread(task, "balsa-archive-backup"));
+    private final ExecutorService downloads =
+            Executors.newSingleThreadExecutor(task -> new Thread(task, "balsa-archive-backup"));
 
     Servers(ClusterOptions options, Path archive) {
         this.pages = options.client(PAGE_TIMEOUT);
@@ -73,8 +74,10 @@ final class Servers implements Source, AutoCloseable {
     }
 
     private void requireStandalone(URI server) throws CommandFailure {
-        if (!standalone.contains(server) && ClusterOptions.hostReport(pages, server).isPresent()) {
-            throw new CommandFailure(server + " is a multi-group host, which cannot be archived; use 'backup --all-groups'");
+        if (!standalone.contains(server)
+                && ClusterOptions.hostReport(pages, server).isPresent()) {
+            throw new CommandFailure(
+                    server + " is a multi-group host, which cannot be archived; use 'backup --all-groups'");
         }
         standalone.add(server);
     }

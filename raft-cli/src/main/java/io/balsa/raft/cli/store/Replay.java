@@ -90,7 +90,8 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
             GroupFile.verify(backup, "");
             end = Point.ofBackup(backup);
         } catch (IOException e) {
-            throw new CommandFailure("the snapshot in " + backup + " cannot be used: " + LogSnapshotCommand.reasonOf(e));
+            throw new CommandFailure(
+                    "the snapshot in " + backup + " cannot be used: " + LogSnapshotCommand.reasonOf(e));
         }
         skips = new ReplayedSkips(end);
         committed = end.last.index();
@@ -142,7 +143,8 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
     /** Adds the entries of this directory that follow those found so far. */
     void continueWith(Path directory) throws CommandFailure {
         try {
-            if (Files.isDirectory(directory) && new NioDisk(directory).list().stream().anyMatch(SharedNames::isStored)) {
+            if (Files.isDirectory(directory)
+                    && new NioDisk(directory).list().stream().anyMatch(SharedNames::isStored)) {
                 throw new CommandFailure(directory + " is a host's directory: " + NO_HOSTS);
             }
             StoreInspection store = StoreInspection.of(directory);
@@ -164,8 +166,9 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
                     + (last > have ? ", or give --to-index " + last + " to accept the loss of any later entries" : ""));
         }
         if (log.base().index() > have) {
-            throw new CommandFailure("the entries " + (have + 1) + " to " + log.base().index() + " are missing: the log in "
-                    + directory + " begins after them; use a newer backup, an archive or another node's directory");
+            throw new CommandFailure(
+                    "the entries " + (have + 1) + " to " + log.base().index() + " are missing: the log in " + directory
+                            + " begins after them; use a newer backup, an archive or another node's directory");
         }
         if (last < have) {
             throw new CommandFailure("the log in " + directory + " ends at " + last
@@ -177,8 +180,11 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
             throw new CommandFailure("the entry " + have + " in " + directory + " is not of term " + end.last.term()
                     + ", so a later leader replaced that log; use another node's directory");
         }
-        committed = Math.max(committed, Math.max(known.last.index(), holds(store, log, recorded) ? recorded.index() : 0));
-        highestTerm = Math.max(highestTerm, report.hardState().map(HardState::currentTerm).orElse(log.last().term()));
+        committed =
+                Math.max(committed, Math.max(known.last.index(), holds(store, log, recorded) ? recorded.index() : 0));
+        highestTerm = Math.max(
+                highestTerm,
+                report.hardState().map(HardState::currentTerm).orElse(log.last().term()));
         skips.addFrom(known.advance(store, last).group);
         if (!report.refusals().isEmpty()) {
             skips.onCorruptSource();
@@ -195,9 +201,11 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         if (report.snapshots().stream()
                 .map(StoreReport.Snapshot::last)
                 .anyMatch(at -> at.index() > have && (target == null || at.index() <= to) && !holds(store, log, at))) {
-            throw new CommandFailure("the log in " + directory + " does not reach that node's newest snapshot, so it lacks"
-                    + " committed entries; use another node's directory, or give --to-index " + Math.min(committed, last)
-                    + " to accept their loss");
+            throw new CommandFailure(
+                    "the log in " + directory + " does not reach that node's newest snapshot, so it lacks"
+                            + " committed entries; use another node's directory, or give --to-index "
+                            + Math.min(committed, last)
+                            + " to accept their loss");
         }
     }
 
@@ -265,8 +273,8 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
 
     List<String> summary() {
         List<String> lines = new ArrayList<>();
-        parts.forEach(part -> lines.add(
-                "it applies the entries " + part.from + " to " + part.to + " from " + part.directory + " when it starts"));
+        parts.forEach(part -> lines.add("it applies the entries " + part.from + " to " + part.to + " from "
+                + part.directory + " when it starts"));
         if (parts.isEmpty()) {
             lines.add("the replay adds no entry to the backup");
         }
@@ -284,8 +292,12 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("lastIndex", end.last.index());
         json.put("committedIndex", Math.min(committed, end.last.index()));
-        json.put("skippedIndexes", skips.upTo(end).stream().map(LogPosition::index).toList());
-        json.put("warnings", Stream.concat(skips.warnings(end).stream(), warnings.stream()).toList());
+        json.put(
+                "skippedIndexes",
+                skips.upTo(end).stream().map(LogPosition::index).toList());
+        json.put(
+                "warnings",
+                Stream.concat(skips.warnings(end).stream(), warnings.stream()).toList());
         return json;
     }
 

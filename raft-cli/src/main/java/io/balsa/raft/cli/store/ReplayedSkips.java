@@ -14,8 +14,9 @@ import java.util.Optional;
 /** The commands among a {@link Replay}'s entries that the old cluster skipped, and that the restored node must skip too (ADR 276). */
 final class ReplayedSkips {
 
-    private static final String KEEP_SETTING = "; if the old cluster skipped a command after the backup, start the node and"
-            + " every new member with that BALSA_SKIP_COMMAND, or they apply the command";
+    private static final String KEEP_SETTING =
+            "; if the old cluster skipped a command after the backup, start the node and"
+                    + " every new member with that BALSA_SKIP_COMMAND, or they apply the command";
 
     private final Replay.Point backup;
     private SkippedCommands found = SkippedCommands.NONE;
@@ -65,7 +66,8 @@ final class ReplayedSkips {
         List<Long> indexes = upTo(end).stream().map(LogPosition::index).toList();
         return indexes.isEmpty()
                 ? List.of()
-                : List.of("it skips the commands at " + indexes + ", as the old cluster did, and needs no setting for that");
+                : List.of("it skips the commands at " + indexes
+                        + ", as the old cluster did, and needs no setting for that");
     }
 
     /** Says why a skip may be missing. */

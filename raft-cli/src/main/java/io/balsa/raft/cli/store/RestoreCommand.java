@@ -20,8 +20,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code balsa restore}: seeds a store from a backup and makes its node the only member. */
 @Command(
@@ -67,7 +67,8 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
             try {
                 return OffsetDateTime.parse(text);
             } catch (DateTimeParseException e) {
-                throw new TypeConversionException("write a date, a time and a zone, such as 2027-01-05T10:15:00Z or 2027-01-05T11:15:00+01:00");
+                throw new TypeConversionException(
+                        "write a date, a time and a zone, such as 2027-01-05T10:15:00Z or 2027-01-05T11:15:00+01:00");
             }
         }
     }
@@ -112,8 +113,12 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
         }
         file = point.backup();
         requireFile();
-        if (survivor != null && survivor.toAbsolutePath().normalize().equals(data.toAbsolutePath().normalize())) {
-            throw new CommandFailure(ExitCode.USAGE, "the replay reads " + survivor + "; restore into another directory");
+        if (survivor != null
+                && survivor.toAbsolutePath()
+                        .normalize()
+                        .equals(data.toAbsolutePath().normalize())) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "the replay reads " + survivor + "; restore into another directory");
         }
         try (Replay replay = new Replay(file, point.index())) {
             replay.continueWithArchive(point.logs(), point.notes());

@@ -70,14 +70,19 @@ class ArchiveCommandTest {
     @BeforeAll
     static void createCredentials() throws Exception {
         Path file = secrets.resolve("keys");
-        Launcher.keytool(file, new String(PASSWORD), "-genkeypair -alias server -keyalg EC -dname CN=server -ext san=ip:127.0.0.1");
+        Launcher.keytool(
+                file,
+                new String(PASSWORD),
+                "-genkeypair -alias server -keyalg EC -dname CN=server -ext san=ip:127.0.0.1");
         KeyStore keys = KeyStore.getInstance(file.toFile(), PASSWORD);
         KeyManagerFactory managers = KeyManagerFactory.getInstance("PKIX");
         managers.init(keys, PASSWORD);
         tls = SSLContext.getInstance("TLS");
         tls.init(managers.getKeyManagers(), null, null);
-        String certificate = Base64.getMimeEncoder().encodeToString(keys.getCertificate("server").getEncoded());
-        Files.writeString(secrets.resolve("ca"), "-----BEGIN CERTIFICATE-----\n" + certificate + "\n-----END CERTIFICATE-----\n");
+        String certificate = Base64.getMimeEncoder()
+                .encodeToString(keys.getCertificate("server").getEncoded());
+        Files.writeString(
+                secrets.resolve("ca"), "-----BEGIN CERTIFICATE-----\n" + certificate + "\n-----END CERTIFICATE-----\n");
         for (String right : List.of("read", "admin")) {
             Files.writeString(secrets.resolve(right), right + "-0123456789abcdef");
         }
@@ -108,7 +113,8 @@ class ArchiveCommandTest {
         awaitMark(increment(5));
 
         assertThat(archiveAs("admin").exitedWith(1).err()).contains("another process writes");
-        assertThat(balsa("archive", "check", archive).succeeded().out()).contains("generation-000000001: backup at index");
+        assertThat(balsa("archive", "check", archive).succeeded().out())
+                .contains("generation-000000001: backup at index");
         assertThat(running).isNotDone();
         stopArchive();
         long last = increment(3);
@@ -116,9 +122,13 @@ class ArchiveCommandTest {
 
         assertThat(OtherUsers.readableIn(directory)).isEmpty();
         balsa("archive", "check", archive, "--verify").succeeded();
-        assertThat(balsa("archive", "check", archive, "--max-age", "1ms").exitedWith(1).err()).contains("is stale");
+        assertThat(balsa("archive", "check", archive, "--max-age", "1ms")
+                        .exitedWith(1)
+                        .err())
+                .contains("is stale");
         assertThat(restoredCount("--to-time", before)).isEqualTo(20);
-        assertThat(restoredCount("--to-time", before, "--replay", directory.resolve("data"))).isEqualTo(20);
+        assertThat(restoredCount("--to-time", before, "--replay", directory.resolve("data")))
+                .isEqualTo(20);
         assertThat(restoredCount("--to-index", good - 1)).isEqualTo(19);
         assertThat(restoredCount()).isEqualTo(25);
         assertThat(restoredCount("--replay", directory.resolve("data"))).isEqualTo(28);
@@ -144,13 +154,17 @@ class ArchiveCommandTest {
         increment(30);
         node.snapshots().trigger().join();
         URI server = endpoints.get(0).uri();
-        AdminClient admin = AdminClient.builder().servers(List.of(server)).tls(ClientTls.trusting(secrets.resolve("ca")))
-                .token("admin-0123456789abcdef").build();
+        AdminClient admin = AdminClient.builder()
+                .servers(List.of(server))
+                .tls(ClientTls.trusting(secrets.resolve("ca")))
+                .token("admin-0123456789abcdef")
+                .build();
         long term = node.status().term();
         await().until(() -> admin.log(server, new LogPosition(archived, term)).status() == LogPage.Status.GONE);
 
         long afterGap = increment(2);
-        assertThat(admin.log(server, new LogPosition(afterGap - 1, term + 1)).status()).isEqualTo(LogPage.Status.CONFLICT);
+        assertThat(admin.log(server, new LogPosition(afterGap - 1, term + 1)).status())
+                .isEqualTo(LogPage.Status.CONFLICT);
         unused = threads.submit(() -> archiveAs("admin"));
         awaitMark(afterGap);
         awaitMark(increment(1));
@@ -165,21 +179,26 @@ class ArchiveCommandTest {
         assertThat(restoredCount("--to-index", archived)).isEqualTo(2);
         assertRefused("are missing", "--to-index", archived + 5);
         Files.writeString(archive.resolve("generation-000000002/base.backup"), "rot", StandardOpenOption.APPEND);
-        assertThat(balsa("archive", "check", archive, "--verify").exitedWith(1).err()).contains("generation-000000002 is corrupt");
+        assertThat(balsa("archive", "check", archive, "--verify").exitedWith(1).err())
+                .contains("generation-000000002 is corrupt");
         assertRefused("are missing");
     }
 
     @Test
     void whatCannotBeArchivedIsRefused() throws Exception {
         assertThat(archiveAs("read").exitedWith(1).err()).contains("needs the ADMIN right");
-        assertThat(balsa("archive", archive, "--cluster", "127.0.0.1:1", "--poll", "2s").exitedWith(2).err()).contains("at most 1s");
+        assertThat(balsa("archive", archive, "--cluster", "127.0.0.1:1", "--poll", "2s")
+                        .exitedWith(2)
+                        .err())
+                .contains("at most 1s");
         assertThat(balsa("archive", "check", archive).exitedWith(1).err()).contains("never caught up");
         assertThat(balsa("archive", "check", directory).exitedWith(1).err()).contains("there is no archive");
         assertRefused("no intact backup");
 
         serve(RaftEndpoint.builder(node)); // replies 404, as release 8 does
         assertThat(archiveAs("admin").exitedWith(1).err()).contains("needs release 9");
-        serve(RaftEndpoint.builder(nodes.start(nodes.hostBuilder(2).stateMachines(group -> new Counter()))).admin());
+        serve(RaftEndpoint.builder(nodes.start(nodes.hostBuilder(2).stateMachines(group -> new Counter())))
+                .admin());
         assertThat(archiveAs("admin").exitedWith(1).err()).contains("is a multi-group host");
         assertThat(Archive.reading(archive).disk().list()).containsExactly("archive.lock");
 
@@ -188,8 +207,12 @@ class ArchiveCommandTest {
     }
 
     private RaftNode startNode(Path data) {
-        RaftNode started = nodes.start(nodes.builder(1).member(1, PEER).stateMachine(new Counter())
-                .storage(FileStorage.builder(new NioDisk(data)).segmentBytes(4096).build()));
+        RaftNode started = nodes.start(nodes.builder(1)
+                .member(1, PEER)
+                .stateMachine(new Counter())
+                .storage(FileStorage.builder(new NioDisk(data))
+                        .segmentBytes(4096)
+                        .build()));
         nodes.leader();
         return started;
     }
@@ -210,8 +233,17 @@ class ArchiveCommandTest {
     }
 
     private ChildProcess.Result archiveAs(String right) {
-        return balsa("archive", archive, "--cluster", endpoints.get(endpoints.size() - 1).uri(), "--poll", "20ms",
-                "--token-file", secrets.resolve(right), "--tls-authorities", secrets.resolve("ca"));
+        return balsa(
+                "archive",
+                archive,
+                "--cluster",
+                endpoints.get(endpoints.size() - 1).uri(),
+                "--poll",
+                "20ms",
+                "--token-file",
+                secrets.resolve(right),
+                "--tls-authorities",
+                secrets.resolve("ca"));
     }
 
     private void awaitMark(long index) {
@@ -229,9 +261,10 @@ class ArchiveCommandTest {
 
     private long restoredCount(Object... options) {
         Path data = directory.resolve("restored-" + ++restores);
-        assertThat(restore(data, options).succeeded().out()).satisfiesAnyOf(
-                out -> assertThat(out).doesNotContain("not known to be committed"),
-                out -> assertThat(options).contains("--replay"));
+        assertThat(restore(data, options).succeeded().out())
+                .satisfiesAnyOf(
+                        out -> assertThat(out).doesNotContain("not known to be committed"),
+                        out -> assertThat(options).contains("--replay"));
         byte[] next = startNode(data).propose(new byte[1]).join().result();
         nodes.stop(1);
         return Long.parseLong(new String(next, UTF_8)) - 1;
@@ -245,7 +278,9 @@ class ArchiveCommandTest {
     }
 
     private ChildProcess.Result restore(Path data, Object... options) {
-        return balsa(Stream.concat(Stream.of("restore", archive, "--data", data, "--id", 1, "--address", PEER), Stream.of(options)).toArray());
+        return balsa(Stream.concat(
+                        Stream.of("restore", archive, "--data", data, "--id", 1, "--address", PEER), Stream.of(options))
+                .toArray());
     }
 
     private static ChildProcess.Result balsa(Object... words) {

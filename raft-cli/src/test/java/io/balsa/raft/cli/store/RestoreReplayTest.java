@@ -71,9 +71,13 @@ class RestoreReplayTest {
         long last = write("old", 3, "backup");
         append("old", last + 1, last("old").term());
 
-        String text = balsa("restore @backup --replay @old --data @new" + SELF).succeeded().out();
+        String text = balsa("restore @backup --replay @old --data @new" + SELF)
+                .succeeded()
+                .out();
         JsonNode json = new JsonMapper()
-                .readTree(balsa("restore @backup --replay @old --json --data @json" + SELF).succeeded().out());
+                .readTree(balsa("restore @backup --replay @old --json --data @json" + SELF)
+                        .succeeded()
+                        .out());
 
         assertThat(text).contains("not known to be committed", "--to-index " + last + " leaves them out");
         assertThat(json.path("replay").path("committedIndex").asLong()).isEqualTo(last);
@@ -106,7 +110,9 @@ class RestoreReplayTest {
         long last = write("old", 3, "later");
         balsa("log snapshot import @later --data @compacted --id 1").succeeded();
 
-        refuses("@backup --replay @compacted", "entries " + (backup + 1) + " to " + last("compacted").index() + " are missing");
+        refuses(
+                "@backup --replay @compacted",
+                "entries " + (backup + 1) + " to " + last("compacted").index() + " are missing");
         refuses("@later --replay @short", "ends at " + shortEnd);
         refuses("@backup --replay @old --to-index " + (backup - 1), "use an older one");
         refuses("@backup --replay @old --to-index " + (last + 1), "entries end at " + last);
@@ -164,7 +170,8 @@ class RestoreReplayTest {
         long intact = write("old", 2);
         run("old", node -> node.propose("precious".getBytes(UTF_8)).join());
         write("old", 2);
-        Path segment = Directories.list(directory.resolve("old"), name -> name.endsWith(".seg")).get(0);
+        Path segment = Directories.list(directory.resolve("old"), name -> name.endsWith(".seg"))
+                .get(0);
         Files.writeString(segment, Files.readString(segment, ISO_8859_1).replace("precious", "spurious"), ISO_8859_1);
         byte[] backup = Files.readAllBytes(directory.resolve("backup"));
         backup[backup.length - 1]++;
@@ -173,7 +180,8 @@ class RestoreReplayTest {
         refuses("@backup --replay @old", "to accept the loss");
         refuses("@backup --replay @old --to-index " + (intact + 3), "to accept the loss");
         refuses("@rotten --replay @old --to-index " + intact, "checksum");
-        balsa("restore @backup --replay @old --to-index " + intact + " --data @new" + SELF).succeeded();
+        balsa("restore @backup --replay @old --to-index " + intact + " --data @new" + SELF)
+                .succeeded();
         assertThat(count("new")).isEqualTo(5);
     }
 
@@ -189,7 +197,8 @@ class RestoreReplayTest {
         for (String options : List.of("@host", "@old --group 1", "@old --all-groups")) {
             refuses("@backup --replay " + options, "the log of a host cannot be replayed");
         }
-        assertThat(balsa("restore @backup --replay @old --data @old" + SELF).err()).contains("another directory");
+        assertThat(balsa("restore @backup --replay @old --data @old" + SELF).err())
+                .contains("another directory");
         assertThat(Directories.fingerprints(directory.resolve("old"))).isEqualTo(source);
     }
 
@@ -218,7 +227,11 @@ class RestoreReplayTest {
 
     private long count(String data) {
         long[] count = new long[1];
-        run(data, node -> count[0] = Long.parseLong(new String(node.propose(new byte[1]).join().result(), UTF_8)) - 1);
+        run(
+                data,
+                node -> count[0] = Long.parseLong(
+                                new String(node.propose(new byte[1]).join().result(), UTF_8))
+                        - 1);
         return count[0];
     }
 
@@ -266,7 +279,9 @@ class RestoreReplayTest {
         return InProcess.run(
                 BalsaMain.commandLine(),
                 Stream.of(line.split(" ", -1))
-                        .map(word -> word.startsWith("@") ? directory.resolve(word.substring(1)).toString() : word)
+                        .map(word -> word.startsWith("@")
+                                ? directory.resolve(word.substring(1)).toString()
+                                : word)
                         .toList());
     }
 }

@@ -305,8 +305,8 @@ public final class HostRuntime implements RaftHost {
                     + group);
         }
         initial.members().values().forEach(member -> checkAddress(member.address()));
-        List<String> problems =
-                loader.call(() -> NewAddresses.of(parts.transport())).problems(initial.members().values());
+        List<String> problems = loader.call(() -> NewAddresses.of(parts.transport()))
+                .problems(initial.members().values());
         if (bootstraps && !problems.isEmpty() && !groups().contains(group)) {
             throw new IllegalArgumentException(String.join("; ", problems));
         }

@@ -38,7 +38,9 @@ public record SkippedCommands(List<LogPosition> logged, List<LogPosition> unlogg
                 ? this
                 : new SkippedCommands(
                         union(logged, commands),
-                        unlogged.stream().filter(skip -> !commands.contains(skip)).toList());
+                        unlogged.stream()
+                                .filter(skip -> !commands.contains(skip))
+                                .toList());
     }
 
     private static List<LogPosition> union(Collection<LogPosition> some, Collection<LogPosition> others) {

@@ -1,10 +1,10 @@
 package io.balsa.raft.remote.admin;
 
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.remote.admin.json.QueryParameters;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Request;
 import io.balsa.raft.remote.http.Response;
-import io.balsa.raft.remote.admin.json.QueryParameters;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StorageException;

@@ -78,7 +78,8 @@ class OfflineReplayTest {
                 replay(disk, RUNS);
                 break;
             } catch (PowerCut e) {
-                FaultyDisk crashed = disk.crash(Crash.values()[operation % Crash.values().length], Samples.seededRandom(operation));
+                FaultyDisk crashed =
+                        disk.crash(Crash.values()[operation % Crash.values().length], Samples.seededRandom(operation));
                 if (!crashed.list().contains(FileNames.IDENTITY)) {
                     assertRefused(crashed);
                     replay(crashed, RUNS);
@@ -101,7 +102,8 @@ class OfflineReplayTest {
     private static void replay(Disk disk, List<EntryRun> runs) {
         ByteArrayInputStream contents =
                 new ByteArrayInputStream(Samples.contents(BACKUP.last(), BYTES).array());
-        assertThat(OfflineStore.on(disk).replay(IDENTITY, "http://10.0.0.1:7001", BACKUP, contents, new Entries(runs, 9)))
+        assertThat(OfflineStore.on(disk)
+                        .replay(IDENTITY, "http://10.0.0.1:7001", BACKUP, contents, new Entries(runs, 9)))
                 .isEqualTo(FORCED);
     }
 
@@ -117,8 +119,11 @@ class OfflineReplayTest {
             assertThat(state.last()).isEqualTo(FORCED);
             assertThat(state.hardState().currentTerm()).isEqualTo(FORCED.term());
             assertThat(Samples.entries(storage, 71, 74))
-                    .isEqualTo(RUNS.stream().flatMap(run -> run.entries().stream()).toList());
-            assertThat(Samples.entries(storage, 75, 75)).extracting(LogEntry::kind).containsExactly(EntryKind.MEMBERSHIP);
+                    .isEqualTo(
+                            RUNS.stream().flatMap(run -> run.entries().stream()).toList());
+            assertThat(Samples.entries(storage, 75, 75))
+                    .extracting(LogEntry::kind)
+                    .containsExactly(EntryKind.MEMBERSHIP);
         }
     }
 }

@@ -67,9 +67,10 @@ final class ListServer implements AutoCloseable {
     public static void main(String[] args) throws IOException {
         Path home = Path.of(args[1]);
         int id = Integer.parseInt(args[2]);
-        UnaryOperator<RaftNode.Builder> members =
-                builder -> builder.member(1, url(args[4])).member(2, url(args[5])).member(3, url(args[6]));
-        try (ListServer server = new ListServer(Store.valueOf(args[0]), home, id, Integer.parseInt(args[3 + id]), members);
+        UnaryOperator<RaftNode.Builder> members = builder ->
+                builder.member(1, url(args[4])).member(2, url(args[5])).member(3, url(args[6]));
+        try (ListServer server =
+                        new ListServer(Store.valueOf(args[0]), home, id, Integer.parseInt(args[3 + id]), members);
                 RaftEndpoint endpoint = RaftEndpoint.builder(server.node)
                         .listen("127.0.0.1:" + args[3])
                         .tls(certificateIn(home.resolve("..")))
@@ -102,7 +103,8 @@ final class ListServer implements AutoCloseable {
     }
 
     private static Supplier<List<Long>> asWitness(RaftNode.Builder builder) {
-        SnapshotConfig wholeLog = SnapshotConfig.builder().trailingEntries(100_000_000).build();
+        SnapshotConfig wholeLog =
+                SnapshotConfig.builder().trailingEntries(100_000_000).build();
         builder.witness().config(RaftConfig.builder().snapshots(wholeLog).build());
         return List::of;
     }
@@ -145,7 +147,8 @@ final class ListServer implements AutoCloseable {
 
             @Override
             public byte[] apply(Connection db, Command command) throws SQLException {
-                try (PreparedStatement insert = db.prepareStatement("INSERT INTO t (id) VALUES (?) RETURNING position")) {
+                try (PreparedStatement insert =
+                        db.prepareStatement("INSERT INTO t (id) VALUES (?) RETURNING position")) {
                     insert.setLong(1, number(command.data()));
                     try (ResultSet row = insert.executeQuery()) {
                         row.next();

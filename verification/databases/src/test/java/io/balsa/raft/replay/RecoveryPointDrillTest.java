@@ -66,7 +66,10 @@ class RecoveryPointDrillTest {
         Launcher.keytool(keys, "password", "-genkeypair -alias tls -keyalg EC -dname CN=bank -ext SAN=ip:127.0.0.1");
         KeyStore store = KeyStore.getInstance(keys.toFile(), "password".toCharArray());
         pem("tls.crt", "CERTIFICATE", store.getCertificate("tls").getEncoded());
-        pem("tls.key", "PRIVATE KEY", store.getKey("tls", "password".toCharArray()).getEncoded());
+        pem(
+                "tls.key",
+                "PRIVATE KEY",
+                store.getKey("tls", "password".toCharArray()).getEncoded());
     }
 
     @AfterEach
@@ -104,14 +107,20 @@ class RecoveryPointDrillTest {
         try (ListServer archived = restoreFrom("@archive", store, "archived", "")) {
             List<Long> list = archived.read();
             assertThat(list.size()).isGreaterThanOrEqualTo(2 * WRITES_PER_STEP);
-            assertHolds(list, all.stream().filter(write -> write.position() < list.size()).toList());
+            assertHolds(
+                    list,
+                    all.stream().filter(write -> write.position() < list.size()).toList());
         }
         try (ListServer both = restoreFrom("@archive", store, "both", " --replay @old3/raft")) {
             assertHolds(both.read(), all);
         }
         try (ListServer first = restore(store, "new1", " --replay @old3/raft");
                 ListServer second = new ListServer(
-                        store, directory.resolve("new2"), 2, ports.get(7), node -> node.member(1, url(ports.get(6))).join())) {
+                        store,
+                        directory.resolve("new2"),
+                        2,
+                        ports.get(7),
+                        node -> node.member(1, url(ports.get(6))).join())) {
             assertHolds(first.read(), all);
             assertThat(first.node.status().term()).isGreaterThan(1_000_000);
 
@@ -174,8 +183,8 @@ class RecoveryPointDrillTest {
         long id = ids.incrementAndGet();
         return client.group(0)
                 .propose(ByteBuffer.allocate(bytes).putLong(id).array())
-                .thenAccept(applied ->
-                        acknowledged.add(new Acknowledged(id, applied.index(), (int) ListServer.number(applied.result()))));
+                .thenAccept(applied -> acknowledged.add(
+                        new Acknowledged(id, applied.index(), (int) ListServer.number(applied.result()))));
     }
 
     private void awaitMark() {
@@ -196,14 +205,16 @@ class RecoveryPointDrillTest {
     private ListServer restoreFrom(String source, Store store, String home, String options) throws IOException {
         String address = url(ports.get(6));
         balsa("restore " + source + " --data @" + home + "/raft --id 1 --address " + address + options);
-        ListServer server = new ListServer(store, directory.resolve(home), 1, ports.get(6), node -> node.member(1, address));
+        ListServer server =
+                new ListServer(store, directory.resolve(home), 1, ports.get(6), node -> node.member(1, address));
         await().atMost(PATIENCE).until(() -> server.node.status().isLeader());
         return server;
     }
 
     private static void assertHolds(List<Long> list, List<Acknowledged> writes) {
         assertThat(list.stream().distinct().count()).isEqualTo(list.size());
-        assertThat(writes.stream().filter(write -> write.position() >= list.size() || list.get(write.position()) != write.id()))
+        assertThat(writes.stream()
+                        .filter(write -> write.position() >= list.size() || list.get(write.position()) != write.id()))
                 .as("lost writes")
                 .isEmpty();
     }
@@ -215,13 +226,16 @@ class RecoveryPointDrillTest {
     /** A word that begins with {@code @} names a file in the test's directory. */
     private List<String> words(String line) {
         return Stream.of(line.split(" ", -1))
-                .map(word -> word.startsWith("@") ? directory.resolve(word.substring(1)).toString() : word)
+                .map(word -> word.startsWith("@")
+                        ? directory.resolve(word.substring(1)).toString()
+                        : word)
                 .toList();
     }
 
     private void pem(String file, String label, byte[] bytes) throws IOException {
         Files.writeString(
                 directory.resolve(file),
-                "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(bytes) + "\n-----END " + label + "-----\n");
+                "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(bytes) + "\n-----END "
+                        + label + "-----\n");
     }
 }

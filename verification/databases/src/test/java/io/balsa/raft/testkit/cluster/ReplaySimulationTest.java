@@ -56,16 +56,25 @@ class ReplaySimulationTest {
     private record Log(StoredState state, List<LogEntry> entries) {
 
         static Log of(Path store) {
-            try (Storage storage = FileStorage.builder(new NioDisk(store)).repairFromPeers(false).build()) {
+            try (Storage storage = FileStorage.builder(new NioDisk(store))
+                    .repairFromPeers(false)
+                    .build()) {
                 StoreInspection owner = StoreInspection.of(store);
                 owner.close();
                 StoredState state = storage.open(owner.identity(), owner.initialMembership());
-                return new Log(state, StoredEntries.of(storage, state).stream().flatMap(run -> run.entries().stream()).toList());
+                return new Log(
+                        state,
+                        StoredEntries.of(storage, state).stream()
+                                .flatMap(run -> run.entries().stream())
+                                .toList());
             }
         }
 
         List<LogEntry> between(long after, long last) {
-            return entries.stream().filter(entry -> entry.position().index() > after && entry.position().index() <= last).toList();
+            return entries.stream()
+                    .filter(entry ->
+                            entry.position().index() > after && entry.position().index() <= last)
+                    .toList();
         }
     }
 
@@ -107,11 +116,21 @@ class ReplaySimulationTest {
     private void check(ClusterRun run, Random random) {
         List<Path> copies = new ArrayList<>();
         for (int i = 0; i < MOMENTS; i++) {
-            run.world().in(random.nextLong(run.plan().timing().chaosNanos()), () -> run.servers()
-                    .forEach(server -> copies.add(server.diskFaults().withoutFaults(() -> save(server.disk().image())))));
+            run.world()
+                    .in(
+                            random.nextLong(run.plan().timing().chaosNanos()),
+                            () -> run.servers()
+                                    .forEach(server -> copies.add(server.diskFaults()
+                                            .withoutFaults(
+                                                    () -> save(server.disk().image())))));
         }
-        run.world().in(run.plan().timing().chaosNanos() / 30, () -> run.servers() // an early backup, which precedes the rollouts
-                .forEach(server -> server.node().ifPresent(node -> { var unused = node.snapshots().trigger(); })));
+        run.world()
+                .in(
+                        run.plan().timing().chaosNanos() / 30,
+                        () -> run.servers() // an early backup, which precedes the rollouts
+                                .forEach(server -> server.node().ifPresent(node -> {
+                                    var unused = node.snapshots().trigger();
+                                })));
         run.runPhases();
 
         NavigableMap<Long, Path> backups = new TreeMap<>();
@@ -137,17 +156,23 @@ class ReplaySimulationTest {
         List<Long> near = List.copyOf(backups.subMap(base, true, end, true).keySet());
         List<Long> choices = near.isEmpty() || random.nextInt(8) == 0 ? List.copyOf(backups.keySet()) : near;
         long backup = choices.get(random.nextInt(choices.size()));
-        Optional<Long> target = random.nextBoolean() && end > backup ? Optional.of(random.nextLong(backup, end + 2)) : Optional.empty();
+        Optional<Long> target =
+                random.nextBoolean() && end > backup ? Optional.of(random.nextLong(backup, end + 2)) : Optional.empty();
         Path store = newPath();
-        List<Object> line = new ArrayList<>(List.of("restore", backups.get(backup), "--replay", source, "--data", store));
+        List<Object> line =
+                new ArrayList<>(List.of("restore", backups.get(backup), "--replay", source, "--data", store));
         line.addAll(List.of("--id", 1, "--address", "http://127.0.0.1:1"));
         target.ifPresent(index -> line.addAll(List.of("--to-index", index)));
 
         Result result = balsa(line.toArray());
 
         if (result.exitCode() != 0) {
-            boolean continuesBackup = base <= backup && backup < end && backup <= target.orElse(end) && target.orElse(end) <= end
-                    && old.filter(log -> isCommitted(run, base, log.between(base, backup))).isPresent();
+            boolean continuesBackup = base <= backup
+                    && backup < end
+                    && backup <= target.orElse(end)
+                    && target.orElse(end) <= end
+                    && old.filter(log -> isCommitted(run, base, log.between(base, backup)))
+                            .isPresent();
             if (continuesBackup) {
                 assertThat(result.err()).containsAnyOf("no history id", "newest snapshot");
             }
@@ -163,18 +188,30 @@ class ReplaySimulationTest {
         assertThat(restored.state().last().index()).isEqualTo(last + 1);
         assertThat(entries).hasSize((int) (last - backup));
         assertThat(last).isEqualTo(target.orElse(old.isPresent() ? end : last));
-        assertThat(isCommitted(run, backup, restored.between(backup, replay.path("committedIndex").asLong())))
+        assertThat(isCommitted(
+                        run,
+                        backup,
+                        restored.between(backup, replay.path("committedIndex").asLong())))
                 .as("the entries that %s calls committed", line)
                 .isTrue();
         old.filter(log -> base <= backup).ifPresent(log -> assertThat(entries).isEqualTo(log.between(backup, last)));
         boolean isCommitted = isCommitted(run, backup, entries);
         count("restored", true);
         count("restored: a tail that was never committed", !isCommitted);
-        count("restored: from a witness", old.filter(log -> log.state().identity().witness()).isPresent());
+        count(
+                "restored: from a witness",
+                old.filter(log -> log.state().identity().witness()).isPresent());
         count("restored: deadlines", run.plan().has(Trait.TIMED) && !entries.isEmpty());
-        count("restored: joint membership", entries.stream()
-                .anyMatch(entry -> entry.kind() == EntryKind.MEMBERSHIP && Membership.decode(entry.data()).isJoint()));
-        count("restored: activation", entries.stream().anyMatch(entry -> TimeEntries.isActivation(EntryRun.of(entry), entry.position().index())));
+        count(
+                "restored: joint membership",
+                entries.stream()
+                        .anyMatch(entry -> entry.kind() == EntryKind.MEMBERSHIP
+                                && Membership.decode(entry.data()).isJoint()));
+        count(
+                "restored: activation",
+                entries.stream()
+                        .anyMatch(entry -> TimeEntries.isActivation(
+                                EntryRun.of(entry), entry.position().index())));
         return isCommitted ? Optional.of(store) : Optional.empty();
     }
 
@@ -213,9 +250,13 @@ class ReplaySimulationTest {
         // Single steps, because the oracle does not know the time entries that follow the fork.
         long deadline = run.world().nowNanos() + 100 * run.plan().electionTimeoutMaxNanos();
         while (server.node().filter(node -> node.status().appliedIndex() < last).isPresent()) {
-            assertThat(run.world().step() && run.world().nowNanos() < deadline).as("it applies its log").isTrue();
+            assertThat(run.world().step() && run.world().nowNanos() < deadline)
+                    .as("it applies its log")
+                    .isTrue();
         }
-        assertThat(run.nemesis().supervisor().violation()).as("the node that forked at %d", last).isEmpty();
+        assertThat(run.nemesis().supervisor().violation())
+                .as("the node that forked at %d", last)
+                .isEmpty();
         assertThat(run.workload().ledger().violation()).isEmpty();
         assertThat(server.node()).isPresent();
         run.nemesis().supervisor().stopIndefinitely(server);
@@ -225,10 +266,15 @@ class ReplaySimulationTest {
     private Path save(Disk disk) {
         try {
             Path copy = Files.createDirectories(newPath());
-            for (String name : disk.list().stream().filter(file -> !file.equals("checkpoint")).toList()) { // the database's
+            for (String name : disk.list().stream()
+                    .filter(file -> !file.equals("checkpoint"))
+                    .toList()) { // the database's
                 try (DiskFile file = disk.open(name)) {
-                    Files.write(copy.resolve(name), file.readAll(ByteBuffer.allocate((int) file.size()), 0).array());
-                } 
+                    Files.write(
+                            copy.resolve(name),
+                            file.readAll(ByteBuffer.allocate((int) file.size()), 0)
+                                    .array());
+                }
             }
             return copy;
         } catch (IOException e) {

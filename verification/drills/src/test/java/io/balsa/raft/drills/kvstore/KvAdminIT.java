@@ -188,7 +188,9 @@ class KvAdminIT extends ProcessClusterFixture {
 
     private void assertRefused(String reason, String... arguments) {
         Result run = command(arguments);
-        assertThat(errorsOf(run)).startsWith("kvstore: refused (" + reason + "): ").hasLineCount(1);
+        assertThat(errorsOf(run))
+                .startsWith("kvstore: refused (" + reason + "): ")
+                .hasLineCount(1);
         assertThat(run.out()).isEmpty();
         assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
     }

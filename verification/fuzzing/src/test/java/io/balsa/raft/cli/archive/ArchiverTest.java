@@ -79,10 +79,17 @@ class ArchiverTest {
             public void restore(InputStream in) {}
         };
         try (LocalNetwork network = new LocalNetwork(1);
-                RaftNode node = RaftNode.builder().cluster("test").id(1).member(1, "local:1").stateMachine(stateless)
-                        .storage(new MemoryStorage()).transport(network.transport()).build()) {
+                RaftNode node = RaftNode.builder()
+                        .cluster("test")
+                        .id(1)
+                        .member(1, "local:1")
+                        .stateMachine(stateless)
+                        .storage(new MemoryStorage())
+                        .transport(network.transport())
+                        .build()) {
             node.start();
-            await().ignoreExceptions().until(() -> node.propose(new byte[1]).join().index() > 0);
+            await().ignoreExceptions()
+                    .until(() -> node.propose(new byte[1]).join().index() > 0);
             ByteArrayOutputStream out = new ByteArrayOutputStream();
             node.snapshots().trigger().join();
             node.snapshots().export(out).join();
@@ -119,7 +126,12 @@ class ArchiverTest {
         }
 
         Archiver newArchiver() {
-            return new Archiver(archive, this, new Archiver.Settings(Duration.ofMillis(100), BASE_EVERY, KEEP, 4096), () -> now, said::add);
+            return new Archiver(
+                    archive,
+                    this,
+                    new Archiver.Settings(Duration.ofMillis(100), BASE_EVERY, KEEP, 4096),
+                    () -> now,
+                    said::add);
         }
 
         void restart() {
@@ -167,8 +179,12 @@ class ArchiverTest {
         @Override
         public CompletableFuture<?> download(Generation draft) {
             downloads++;
-            SnapshotInfo info = new SnapshotInfo(new LogPosition(committed, termOf(committed)),
-                    seed.info.membershipIndex(), seed.info.membership(), seed.info.sizeBytes(), seed.info.checksum());
+            SnapshotInfo info = new SnapshotInfo(
+                    new LogPosition(committed, termOf(committed)),
+                    seed.info.membershipIndex(),
+                    seed.info.membership(),
+                    seed.info.sizeBytes(),
+                    seed.info.checksum());
             byte[] header = new ExportedSnapshot("test", info).header();
             try (DiskFile file = draft.disk().create(Generation.BACKUP)) {
                 file.writeAll(ByteBuffer.wrap(header), 0);
@@ -193,9 +209,18 @@ class ArchiverTest {
                     assertThat(base.index()).isLessThanOrEqualTo(end);
                 }
                 try (FileStorage log = FileStorage.builder(generation.disk().directory(Generation.LOG))
-                        .segmentBytes(4096).repairFromPeers(false).build()) {
-                    end = log.open(new NodeIdentity("test", NodeId.of(Long.MAX_VALUE), 1), base.membership()).last().index();
-                    assertThat(end).isGreaterThanOrEqualTo(generation.marks().last().map(Marks.Mark::index).orElse(base.index()));
+                        .segmentBytes(4096)
+                        .repairFromPeers(false)
+                        .build()) {
+                    end = log.open(new NodeIdentity("test", NodeId.of(Long.MAX_VALUE), 1), base.membership())
+                            .last()
+                            .index();
+                    assertThat(end)
+                            .isGreaterThanOrEqualTo(generation
+                                    .marks()
+                                    .last()
+                                    .map(Marks.Mark::index)
+                                    .orElse(base.index()));
                     for (long index = base.index() + 1; index <= end; index++) {
                         EntryRun run = log.read(index, index, 1).get(0);
                         assertThat(run.copyOfPayload(index)).isEqualTo(payload(index));
@@ -224,7 +249,8 @@ class ArchiverTest {
                 world.nextGeneration();
                 world.now = world.now.plus(KEEP);
                 world.run(4);
-                assertThat(world.archive.generations()).extracting(Generation::name)
+                assertThat(world.archive.generations())
+                        .extracting(Generation::name)
                         .containsExactly("generation-000000002", "generation-000000003");
                 assertThat(cut).isGreaterThan(100);
                 return;
@@ -233,7 +259,9 @@ class ArchiverTest {
             }
             world.disk.crash(crash, new Draws(cut));
 
-            assertThat(world.checkedEnd()).as("cut %d", cut).isGreaterThanOrEqualTo(world.committed > 106 ? world.committed - 6 : 0);
+            assertThat(world.checkedEnd())
+                    .as("cut %d", cut)
+                    .isGreaterThanOrEqualTo(world.committed > 106 ? world.committed - 6 : 0);
             world.archiver = world.newArchiver();
             world.run(5);
             world.assertComplete();
@@ -255,7 +283,8 @@ class ArchiverTest {
         assertThat(world.archive.generations()).hasSize(3);
         world.now = world.now.plus(Duration.ofMinutes(2));
         world.run(2);
-        assertThat(world.archive.generations()).extracting(Generation::name)
+        assertThat(world.archive.generations())
+                .extracting(Generation::name)
                 .containsExactly("generation-000000002", "generation-000000003");
     }
 
@@ -309,7 +338,8 @@ class ArchiverTest {
         world.now = world.now.minusSeconds(3);
         world.run(6);
 
-        assertThat(RecoveryPoint.markAt(world.archive.generations(), time).index()).isEqualTo(112);
+        assertThat(RecoveryPoint.markAt(world.archive.generations(), time).index())
+                .isEqualTo(112);
     }
 
     @Test
@@ -351,7 +381,9 @@ class ArchiverTest {
         world.run(10);
         world.restart();
         Disk log = world.newest().disk().directory(Generation.LOG);
-        try (DiskFile file = part.equals("log") ? log.open("identity") : world.newest().disk().open(Generation.BACKUP)) {
+        try (DiskFile file = part.equals("log")
+                ? log.open("identity")
+                : world.newest().disk().open(Generation.BACKUP)) {
             file.writeAll(US_ASCII.encode("rot"), file.size() - 8);
         }
 
@@ -364,9 +396,15 @@ class ArchiverTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"history, begin another, false", "index, lost committed, false", "term, lost committed, false",
-        "history, begin another, true", "index, lost committed, true"})
-    void anotherHistoryOrARollbackStopsTheArchiveAndDeletesNothing(String change, String refusal, boolean corrupt) throws Exception {
+    @CsvSource({
+        "history, begin another, false",
+        "index, lost committed, false",
+        "term, lost committed, false",
+        "history, begin another, true",
+        "index, lost committed, true"
+    })
+    void anotherHistoryOrARollbackStopsTheArchiveAndDeletesNothing(String change, String refusal, boolean corrupt)
+            throws Exception {
         World world = new World();
         world.run(4);
         world.nextGeneration();
@@ -381,7 +419,9 @@ class ArchiverTest {
             default -> world.termOffset = 1;
         }
 
-        assertThatThrownBy(() -> world.run(3)).isInstanceOf(CommandFailure.class).hasMessageContaining(refusal);
+        assertThatThrownBy(() -> world.run(3))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContaining(refusal);
 
         assertThat(world.disk.list()).containsExactlyInAnyOrder("generation-000000001", "generation-000000002");
     }
@@ -412,7 +452,8 @@ class ArchiverTest {
         world.now = time.minusSeconds(3);
         world.run(6);
 
-        assertThat(RecoveryPoint.markAt(world.archive.generations(), time).index()).isEqualTo(112);
+        assertThat(RecoveryPoint.markAt(world.archive.generations(), time).index())
+                .isEqualTo(112);
         world.assertComplete();
     }
 }
