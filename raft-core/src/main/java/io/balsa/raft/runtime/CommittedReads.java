@@ -54,6 +54,7 @@ final class CommittedReads {
         return future;
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself
     private void finish(CompletableFuture<?> future, Runnable completion) {
         results.execute(() -> {
             pending.remove(future);

@@ -20,7 +20,7 @@ public record LogPage(Status status, String historyId, long readIndex, List<Entr
     /** A page ends with the run that reaches this size. */
     public static final int FULL_BYTES = 4 << 20;
 
-    /** How a server's log relates to a position. The ordinal is part of the format. */
+    /** How a server's log relates to a position. */
     public enum Status {
         /** The runs follow the position. There are none if the server has stored no later commit. */
         FOLLOWS,
@@ -29,6 +29,9 @@ public record LogPage(Status status, String historyId, long readIndex, List<Entr
         /** The server has committed an entry of another term at that index. */
         CONFLICT
     }
+
+    /** A status is sent as its position here. */
+    private static final List<Status> STATUS_CODES = List.of(Status.FOLLOWS, Status.GONE, Status.CONFLICT);
 
     public LogPage {
         runs = List.copyOf(runs);
@@ -41,7 +44,7 @@ public record LogPage(Status status, String historyId, long readIndex, List<Entr
 
     byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(2 + historyId.length() + Long.BYTES + runBytes());
-        out.put((byte) status.ordinal()).put((byte) historyId.length()).put(historyId.getBytes(US_ASCII));
+        out.put((byte) STATUS_CODES.indexOf(status)).put((byte) historyId.length()).put(historyId.getBytes(US_ASCII));
         out.putLong(readIndex);
         runs.forEach(run -> out.put(run.encoded()));
         return out.array();
@@ -51,7 +54,7 @@ public record LogPage(Status status, String historyId, long readIndex, List<Entr
     static LogPage decode(byte[] bytes) {
         try {
             ByteBuffer in = ByteBuffer.wrap(bytes);
-            Status status = Status.values()[in.get()];
+            Status status = STATUS_CODES.get(in.get());
             byte[] history = new byte[in.get()];
             long readIndex = in.get(history).getLong();
             List<EntryRun> runs = new ArrayList<>();

@@ -78,8 +78,8 @@ class OfflineReplayTest {
                 replay(disk, RUNS);
                 break;
             } catch (PowerCut e) {
-                FaultyDisk crashed =
-                        disk.crash(Crash.values()[operation % Crash.values().length], Samples.seededRandom(operation));
+                List<Crash> kinds = List.of(Crash.values());
+                FaultyDisk crashed = disk.crash(kinds.get(operation % kinds.size()), Samples.seededRandom(operation));
                 if (!crashed.list().contains(FileNames.IDENTITY)) {
                     assertRefused(crashed);
                     replay(crashed, RUNS);
