@@ -197,14 +197,20 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         if (target == null && store.isInUse()) {
             warnings.add(directory + " is in use, so it may have later entries");
         }
-        // A crash while the node installed a snapshot leaves its old log, whose end may have been replaced.
+        requireReachesSnapshots(directory, store, report, have, to);
+    }
+
+    /** A crash while the node installed a snapshot leaves its old log, whose end may have been replaced. */
+    private void requireReachesSnapshots(Path directory, StoreInspection store, StoreReport report, long have, long to)
+            throws CommandFailure {
+        StoreReport.Log log = report.log();
         if (report.snapshots().stream()
                 .map(StoreReport.Snapshot::last)
                 .anyMatch(at -> at.index() > have && (target == null || at.index() <= to) && !holds(store, log, at))) {
             throw new CommandFailure(
                     "the log in " + directory + " does not reach that node's newest snapshot, so it lacks"
                             + " committed entries; use another node's directory, or give --to-index "
-                            + Math.min(committed, last)
+                            + Math.min(committed, log.last().index())
                             + " to accept their loss");
         }
     }

@@ -44,7 +44,9 @@ public record LogPage(Status status, String historyId, long readIndex, List<Entr
 
     byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(2 + historyId.length() + Long.BYTES + runBytes());
-        out.put((byte) STATUS_CODES.indexOf(status)).put((byte) historyId.length()).put(historyId.getBytes(US_ASCII));
+        out.put((byte) STATUS_CODES.indexOf(status))
+                .put((byte) historyId.length())
+                .put(historyId.getBytes(US_ASCII));
         out.putLong(readIndex);
         runs.forEach(run -> out.put(run.encoded()));
         return out.array();
