@@ -265,13 +265,12 @@ final class LogSnapshotCommand extends Subcommand {
                             ExitCode.USAGE, "--group needs --cluster-name, the name of the host's cluster");
                 }
                 String hostCluster = cluster;
-                ExportedSnapshot source = Seed.createStore(
-                        exported -> hostCluster, NodeId.of(id), file, store, progress.start(spec));
+                ExportedSnapshot source =
+                        Seed.createStore(exported -> hostCluster, NodeId.of(id), file, store, progress.start(spec));
                 return new ExportedSnapshot(
                         NodeIdentity.groupName(hostCluster, group.id().get()), source.info());
             }
-            return Seed.createStore(
-                    Optional.ofNullable(cluster), NodeId.of(id), file, store, progress.start(spec));
+            return Seed.createStore(Optional.ofNullable(cluster), NodeId.of(id), file, store, progress.start(spec));
         }
 
         final void print(ExportedSnapshot planted, List<String> advice) {
