@@ -147,6 +147,7 @@ class BootstrapCommandTest {
         await().until(() -> cluster.node(3).historyId().isPresent());
         cluster.stop(1);
         cluster.stop(2);
+        await().until(() -> !cluster.node(3).status().isLeader()); // or it would copy its log to the empty nodes
         wipeAndStart(1, 2);
         await().until(() -> cluster.node(1).health().has(RaftHealth.Kind.CANNOT_VOTE));
         cluster.stop(3);

@@ -2,7 +2,9 @@ package io.balsa.raft.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.fixtures.ChildProcess.Result;
@@ -68,6 +70,7 @@ class LossyValueTest {
     @DisplayName("report the loss without holding up a rolling restart, until the upgrade ends it")
     void doctor() {
         PROTOCOL.client(nodes.leader()).propose("\uD83D\uDE00").join();
+        await().until(() -> !nodes.leader().health().has(RaftHealth.Kind.BOOTSTRAP_INCOMPLETE));
 
         assertThat(online("doctor").exitedWith(36).out()).startsWith("LOSSY_VALUE: ");
         assertThat(online("doctor", "--wait", "10s").succeeded().out()).contains("surrogate");
