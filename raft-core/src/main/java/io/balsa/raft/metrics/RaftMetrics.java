@@ -111,12 +111,7 @@ public record RaftMetrics(
             long entriesToApply,
             Duration oldestWrite,
             Duration applyLag,
-            Duration queueDelay) {
-        /** Queue depths with no lag and no waiting command. */
-        public Queues(long commandBytes, long reads, long entriesToApply, Duration oldestWrite) {
-            this(commandBytes, reads, entriesToApply, oldestWrite, Duration.ZERO, Duration.ZERO);
-        }
-    }
+            Duration queueDelay) {}
 
     /**
      * A peer's metrics.
@@ -162,45 +157,6 @@ public record RaftMetrics(
     /** Copies the peer list. */
     public RaftMetrics {
         peers = List.copyOf(peers);
-    }
-
-    /** The metrics of a node without tables. */
-    public RaftMetrics(
-            Duration uptime,
-            Commands commands,
-            Reads reads,
-            Log log,
-            Elections elections,
-            Snapshots snapshots,
-            Messages messages,
-            Queues queues,
-            List<Peer> peers,
-            long firstDifferingIndex) {
-        this(
-                uptime,
-                commands,
-                reads,
-                log,
-                elections,
-                snapshots,
-                messages,
-                queues,
-                peers,
-                new State(firstDifferingIndex, List.of()));
-    }
-
-    /** The metrics of a node without tables that reports no difference between replicas. */
-    public RaftMetrics(
-            Duration uptime,
-            Commands commands,
-            Reads reads,
-            Log log,
-            Elections elections,
-            Snapshots snapshots,
-            Messages messages,
-            Queues queues,
-            List<Peer> peers) {
-        this(uptime, commands, reads, log, elections, snapshots, messages, queues, peers, 0);
     }
 
     /** See {@link State#firstDifferingIndex}. */

@@ -63,7 +63,8 @@ public final class FakeNode implements RaftNode {
             new RaftMetrics.Snapshots(0, 0, Latencies.NONE, Latencies.NONE),
             new RaftMetrics.Messages(0, 0),
             new RaftMetrics.Queues(0, 0, 100, Duration.ZERO, Duration.ofMillis(250), Duration.ofMillis(1500)),
-            List.of());
+            List.of(),
+            new RaftMetrics.State(0, List.of()));
 
     private final StateMachine stateMachine;
     private final FakeMembership changes = new FakeMembership(() -> answer(MEMBERSHIP));
