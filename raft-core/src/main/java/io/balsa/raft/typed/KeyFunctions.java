@@ -2,6 +2,7 @@ package io.balsa.raft.typed;
 
 import io.balsa.raft.call.Call;
 import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.runtime.machine.ImmutableValues;
 import io.balsa.raft.table.TableProbe;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -78,13 +79,16 @@ final class KeyFunctions<K extends Comparable<? super K>, V> {
         return RowKeys.attach(row, keysOf(key, row, decoded, writer));
     }
 
-    /** Each function gets a copy of its own, because even reading a {@code ByteBuffer} would change the next function's keys. */
+    /** Functions share only an immutable value, because even reading a {@code ByteBuffer} would change the next function's keys. */
     private List<RowKeys.Found> keysOf(K key, byte[] row, @Nullable V decoded, Writer writer) {
         List<RowKeys.Found> found = new ArrayList<>(functions.size());
+        boolean isShared = ImmutableValues.areDecodedBy(codec.values());
+        V next = decoded;
         for (KeyFunction<K, V> function : functions) {
             int start = found.size();
             try {
-                V copy = decoded != null && function.number() == 0 ? decoded : decode(key, row);
+                V copy = next == null ? decode(key, row) : next;
+                next = isShared ? copy : null;
                 function.addKeys(codec.unshared(key), copy, found);
             } catch (OutOfMemoryError e) {
                 throw e;

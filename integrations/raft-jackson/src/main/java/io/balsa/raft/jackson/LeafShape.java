@@ -54,8 +54,7 @@ final class LeafShape extends Shape {
             OptionalInt.class,
             OptionalLong.class);
 
-    private static final Set<Class<?>> OTHERS = Set.of(
-            byte[].class,
+    private static final Set<Class<?>> OTHER_IMMUTABLE = Set.of(
             Character.class,
             Double.class,
             Float.class,
@@ -72,8 +71,9 @@ final class LeafShape extends Shape {
             Period.class,
             Year.class,
             YearMonth.class,
-            MonthDay.class,
-            Date.class);
+            MonthDay.class);
+
+    private static final Set<Class<?>> MUTABLE = Set.of(byte[].class, Date.class);
 
     private final ObjectMapper mapper;
     private final Class<?> boxed;
@@ -94,8 +94,15 @@ final class LeafShape extends Shape {
     static boolean covers(Class<?> type) {
         return type.isPrimitive()
                 || EXACT.contains(type)
-                || OTHERS.contains(type)
+                || OTHER_IMMUTABLE.contains(type)
+                || MUTABLE.contains(type)
                 || (type.isEnum() && PlainTypes.isPlain(type));
+    }
+
+    /** An enum can have a changing field, but all decoded copies share its constants anyway. */
+    @Override
+    boolean isImmutable() {
+        return !MUTABLE.contains(boxed);
     }
 
     @Override

@@ -21,6 +21,11 @@ final class OptionalShape extends Shape {
     }
 
     @Override
+    boolean isImmutable() {
+        return content.isImmutable();
+    }
+
+    @Override
     Object absent() {
         return Optional.empty();
     }

@@ -36,11 +36,18 @@ final class RecordShape extends Shape {
     private final Class<?> type;
     private final Constructor<?> constructor;
     private final Component[] components;
+    private final boolean isImmutable;
 
     RecordShape(Constructor<?> constructor, List<Component> components) {
         type = constructor.getDeclaringClass();
         this.constructor = constructor;
         this.components = components.toArray(new Component[0]);
+        isImmutable = components.stream().allMatch(component -> component.shape.isImmutable());
+    }
+
+    @Override
+    boolean isImmutable() {
+        return isImmutable;
     }
 
     @Override

@@ -30,6 +30,11 @@ abstract sealed class Shape permits LeafShape, OptionalShape, CollectionShape, M
     /** Returns if {@link RoundTrip} would find no difference, and would not warn of a message. */
     abstract void compare(Object value, Object copy, Likeness likeness) throws ReflectiveOperationException;
 
+    /** Whether the type alone shows that nothing can change a value, or any object in it. */
+    boolean isImmutable() {
+        return false;
+    }
+
     /** What a null or a missing component is read as. */
     @Nullable
     Object absent() {

@@ -78,6 +78,12 @@ final class Shortcut {
                 && leaf.isLiteral(value);
     }
 
+    /** Whether every value of the type is known to be immutable, even one that the mapper decodes. */
+    boolean isImmutable() {
+        Optional<Shape> root = shape.get();
+        return root.isPresent() && root.get().isImmutable();
+    }
+
     /** Whether the value is known to come back alike from its JSON. */
     boolean survives(Object value, Likeness likeness) {
         Optional<Shape> root = shape.get();
