@@ -34,7 +34,11 @@ final class KeyFunction<K extends Comparable<? super K>, V> {
 
     /** Throws if this thread runs a key function. */
     static void requireNotRunning() {
-        if (Call.current().kind() == Call.Kind.INDEX_KEY) {
+        requireNotRunning(Call.current());
+    }
+
+    static void requireNotRunning(Call current) {
+        if (current.kind() == Call.Kind.INDEX_KEY) {
             throw new IllegalStateException("the function of an index may use only its arguments, because a restore"
                     + " calls it again; store what it needs in the row");
         }
