@@ -1,8 +1,8 @@
 package io.balsa.raft.typed;
 
 import io.balsa.raft.call.Call;
+import io.balsa.raft.call.ImmutableValues;
 import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.machine.ImmutableValues;
 import io.balsa.raft.table.TableProbe;
 import java.util.ArrayList;
 import java.util.Collection;

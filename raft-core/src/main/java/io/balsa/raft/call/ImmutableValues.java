@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.machine;
+package io.balsa.raft.call;
 
 /** A codec of the library that may know its decoded values to be immutable, so that a table's indexes can share one (ADR 277). */
 public interface ImmutableValues {
