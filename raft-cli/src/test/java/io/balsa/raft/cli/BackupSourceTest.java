@@ -80,6 +80,7 @@ class BackupSourceTest {
     }
 
     @Test
+    @Tag("long")
     void aServerWithoutALeaderIsAskedAgainUntilTheTimeout() {
         serve("leaderless", "'live':true", 503);
         serve("broken", "'live':true");
@@ -89,6 +90,7 @@ class BackupSourceTest {
     }
 
     @Test
+    @Tag("long")
     void aRefusedConnectionIsRetriedOnceAServerHasAnswered() {
         serve("leaderless", "'live':true", 503);
         long began = System.nanoTime();

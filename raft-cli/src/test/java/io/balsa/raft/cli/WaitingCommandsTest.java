@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ class WaitingCommandsTest {
 
     /** One test, so that the commands share the seconds before the first line. */
     @Test
+    @Tag("long")
     @DisplayName("say on standard error what they wait for, and finish once there is a leader")
     void sayWhatTheyWaitFor() throws IOException {
         RaftNode first = nodes.start(nodes.builder(1, 2).stateMachine(new CoordinationStateMachine()));

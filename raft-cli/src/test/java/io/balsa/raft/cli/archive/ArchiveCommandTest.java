@@ -41,6 +41,7 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -144,6 +145,7 @@ class ArchiveCommandTest {
     }
 
     @Test
+    @Tag("long")
     void anAbsentArchiveHoldsNothingBackAndItsGapHeals() throws Exception {
         var unused = threads.submit(() -> archiveAs("admin"));
         awaitMark(0);
