@@ -316,7 +316,7 @@ class MountedExecutorTest {
         List<Lane> lanes = List.of(Lane.values());
         for (Lane lane : lanes) {
             int number = (int) peer.id.value() * lanes.size() + lanes.indexOf(lane);
-            await().untilAsserted(() -> {
+            await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
                 peer.send(SELF, Frames.numbered(lane, number));
                 assertThat(recorder.numbers()).contains(number);
             });
