@@ -80,4 +80,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Many of these tests wait, so a JVM for each CPU would leave the CPUs idle. -->
+      <id>real-time</id>
+      <properties>
+        <unit.test.jvms>2C</unit.test.jvms>
+      </properties>
+    </profile>
+  </profiles>
 </project>
