@@ -62,7 +62,7 @@ class KvAdminIT extends ProcessClusterFixture {
         assertThat(command("transfer", "" + other).out()).isEqualTo(lines("node " + other + " leads now"));
         assertRefused("ALREADY_LEADS", "transfer", "" + other);
         String follower = cluster.client(leader).toString();
-        assertThat(Jar.run(directory, "bootstrap", "--cluster", follower).out()).contains("already exists");
+        assertThat(Examples.kvstore("bootstrap", "--cluster", follower).out()).contains("already exists");
         assertThat(command("remove", "3", "--json").out()).contains("\"members\":[{\"id\":1,");
         assertThat(command("remove", "3").out()).contains("already done");
         assertThat(command("remove", "" + leader).exitCode()).isZero();
@@ -81,7 +81,7 @@ class KvAdminIT extends ProcessClusterFixture {
         Result exported = Jar.run(directory, "snapshot", "--export", file.toString(), "--cluster", server);
         assertThat(errorsOf(exported)).isEmpty();
         assertThat(exported.out()).startsWith("snapshot up to index ").contains(", in " + file);
-        Result again = Jar.run(directory, "snapshot", "--export", file.toString(), "--cluster", server);
+        Result again = Examples.kvstore("snapshot", "--export", file.toString(), "--cluster", server);
         assertThat(errorsOf(again)).isEqualTo(lines("kvstore: the file " + file + " already exists"));
 
         client.put("after", new byte[] {2});
@@ -92,7 +92,7 @@ class KvAdminIT extends ProcessClusterFixture {
             KvClient own =
                     new KvClient(List.of(seeded.client(2)), Duration.ofSeconds(20), KvClient.UnknownOutcome.FAIL);
             assertThat(own.getLocal("before")).hasValue(new byte[] {1});
-            Result added = Jar.run(directory, "add", "2", seeded.raftAddress(2).toString(), "--cluster", server);
+            Result added = Examples.kvstore("add", "2", seeded.raftAddress(2).toString(), "--cluster", server);
             assertThat(errorsOf(added)).isEmpty();
             assertThat(own.get("after")).hasValue(new byte[] {2});
             seeded.kill(2);
