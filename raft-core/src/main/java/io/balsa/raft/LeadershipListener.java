@@ -8,8 +8,8 @@ package io.balsa.raft;
  *
  * <p>A partitioned or paused leader learns of its loss late, so two nodes can briefly both act as leader. Use the term as
  * a fencing token: pass it to {@link RaftNode#proposeInTerm}, and have external systems reject a term lower than the highest
- * they have seen. Restoring a backup raises its term by a million, so they accept the restored cluster. A second restore of the same
- * backup repeats those terms; see {@code docs/operating/backup.md}.
+ * they have seen. A restore takes a higher term from the clock, so they accept the cluster that was restored last; see
+ * {@code docs/operating/backup.md}.
  */
 @FunctionalInterface
 public interface LeadershipListener {

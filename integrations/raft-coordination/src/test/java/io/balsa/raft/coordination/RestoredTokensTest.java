@@ -21,6 +21,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,29 @@ class RestoredTokensTest {
 
         assertThat(afterForce).isBetween(10_000_000_000L, 11_000_000_000L);
         assertThat(afterRestore).isGreaterThan(1_000_000_000_000L);
+    }
+
+    @Test
+    void aSecondRestoreOfOneBackupSkipsTheTokensOfTheFirst(@TempDir Path root) throws IOException {
+        Path backup = root.resolve("backup");
+        RaftNode node = start(root.resolve("lost"));
+        node.snapshots().backup(node.readIndex().join(), backup).join();
+        nodes.stop(1);
+        Instant now = Instant.parse("2027-01-05T10:15:00Z");
+
+        long first = lastTokenOfRestore(backup, root.resolve("first"), now, 5);
+        long second = lastTokenOfRestore(backup, root.resolve("second"), now.plusSeconds(10), 1);
+
+        assertThat(second).isGreaterThan(first);
+    }
+
+    private long lastTokenOfRestore(Path backup, Path data, Instant time, int locks) throws IOException {
+        seed(backup, data);
+        OfflineStore.on(new NioDisk(data)).withClock(InstantSource.fixed(time)).forceMembership(SOLE_VOTER);
+        start(data);
+        long token = takeLock(locks);
+        nodes.stop(1);
+        return token;
     }
 
     @Test

@@ -196,7 +196,7 @@ public final class ClusterRestore {
                 "this makes a new " + (hosted ? "group" : "cluster")
                         + " of one voter: restore on no other server, or each will accept writes of its own",
                 "if the old one still has a quorum, discard what was restored, and let this server join it empty",
-                "its term is a million higher: if it leads, a system that fences by term refuses the old one until you reset that system",
+                "its term is far higher, and follows this machine's clock: if it leads, a system that fences by term refuses the old one until you reset that system",
                 hosted
                         ? "otherwise start this host and the others, those without replicas of the restored groups; then run 'host spread'"
                         : "otherwise stop the old servers, start this server, then 'add' the others with empty directories");

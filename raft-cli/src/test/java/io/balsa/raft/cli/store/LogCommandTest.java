@@ -110,7 +110,9 @@ class LogCommandTest {
         assertThat(log("info --data DIR/host --group 8")).isEqualTo(2);
         assertThat(log("info --data DIR/store --group 7")).isEqualTo(2);
 
-        assertThat(out.toString()).contains("[7,9]", "cluster:    shop.7", "3  term 1000002  membership", "sound");
+        assertThat(out.toString())
+                .contains("[7,9]", "cluster:    shop.7", "sound")
+                .containsPattern("3  term \\d{8,10}  membership");
         assertThat(directory.resolve("again"))
                 .content(StandardCharsets.ISO_8859_1)
                 .endsWith("the state");

@@ -29,6 +29,7 @@ import io.balsa.raft.storage.file.StoreReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,12 +93,13 @@ class RestoreReplayTest {
         long beforeFork = write("old", 1);
         balsa("force-membership --yes --data @old" + SELF).succeeded();
         write("old", 2, "later"); // so that the directory's snapshot has the new history
+        long clockTerm = Instant.now().getEpochSecond() - 1_700_000_000;
 
         balsa("restore @backup --replay @old --data @all" + SELF).succeeded();
         balsa("restore @backup --replay @old --to-index " + beforeFork + " --data @part" + SELF)
                 .succeeded();
 
-        assertThat(last("part").term()).isEqualTo(last("old").term() + 1_000_000);
+        assertThat(last("part").term()).isGreaterThan(last("old").term()).isGreaterThanOrEqualTo(clockTerm);
         assertThat(count("all")).isEqualTo(6);
     }
 

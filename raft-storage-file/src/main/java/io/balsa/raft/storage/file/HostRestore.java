@@ -32,12 +32,15 @@ final class HostRestore {
     private final NodeIdentity host;
     private final Membership soleVoter;
     private final SortedMap<Integer, SnapshotInfo> snapshots;
+    private final ForkTerms terms;
 
-    HostRestore(Disk disk, NodeIdentity host, Member self, SortedMap<Integer, SnapshotInfo> snapshots) {
+    HostRestore(
+            Disk disk, NodeIdentity host, Member self, SortedMap<Integer, SnapshotInfo> snapshots, ForkTerms terms) {
         this.disk = disk;
         this.host = host;
         this.soleVoter = Membership.ofVoters(List.of(self));
         this.snapshots = snapshots;
+        this.terms = terms;
     }
 
     void run(OfflineStore.GroupContents contents) throws IOException {
@@ -102,7 +105,7 @@ final class HostRestore {
         try (Storage storage = new GroupStorage(store, group)) {
             StoredState state = open(store, storage, group);
             if (!hasForcedMembership(state, snapshot)) {
-                OfflineStore.appendForced(storage, state, soleVoter);
+                OfflineStore.appendForced(storage, state, soleVoter, terms);
             }
         }
     }

@@ -21,6 +21,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Restores several groups into one shared store. */
 class HostRestoreTest {
 
+    private static final InstantSource CLOCK = InstantSource.fixed(Instant.ofEpochSecond(1_800_000_000));
     private static final String ADDRESS = "http://10.0.0.1:7001";
     private static final int BYTES = 100;
     private static final SortedMap<Integer, SnapshotInfo> SNAPSHOTS =
@@ -52,7 +55,7 @@ class HostRestoreTest {
                 .hasMessageContaining("partly restored");
 
         List<Integer> opened = new ArrayList<>();
-        OfflineStore.on(disk).restoreGroups(IDENTITY, ADDRESS, SNAPSHOTS, group -> {
+        OfflineStore.on(disk).withClock(CLOCK).restoreGroups(IDENTITY, ADDRESS, SNAPSHOTS, group -> {
             opened.add(group);
             return contents(group);
         });
@@ -131,19 +134,21 @@ class HostRestoreTest {
 
     private static FaultyDisk interruptedAtGroup7() {
         FaultyDisk disk = new FaultyDisk();
-        assertThatThrownBy(() -> OfflineStore.on(disk).restoreGroups(IDENTITY, ADDRESS, SNAPSHOTS, group -> {
-                    if (group == 7) {
-                        throw new IOException("unreadable");
-                    }
-                    return contents(group);
-                }))
+        assertThatThrownBy(() -> OfflineStore.on(disk)
+                        .withClock(CLOCK)
+                        .restoreGroups(IDENTITY, ADDRESS, SNAPSHOTS, group -> {
+                            if (group == 7) {
+                                throw new IOException("unreadable");
+                            }
+                            return contents(group);
+                        }))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("unreadable");
         return disk;
     }
 
     private static void restore(Disk disk) {
-        OfflineStore.on(disk).restoreGroups(IDENTITY, ADDRESS, SNAPSHOTS, HostRestoreTest::contents);
+        OfflineStore.on(disk).withClock(CLOCK).restoreGroups(IDENTITY, ADDRESS, SNAPSHOTS, HostRestoreTest::contents);
     }
 
     private static void assertRestored(Disk disk) {
@@ -158,7 +163,7 @@ class HostRestoreTest {
                     assertThat(state.snapshot()).hasValue(snapshot);
                     assertThat(state.last().index()).isEqualTo(snapshot.index() + 1);
                     // One more if a power cut came between the term and the entry.
-                    assertThat(state.last().term() - snapshot.last().term()).isBetween(1_000_000L, 1_000_001L);
+                    assertThat(state.last().term()).isBetween(100_000_000L, 100_000_001L);
                     assertThat(Membership.decode(state.memberships().get(0).data())
                                     .members()
                                     .values())

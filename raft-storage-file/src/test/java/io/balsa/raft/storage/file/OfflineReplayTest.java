@@ -17,6 +17,8 @@ import io.balsa.raft.storage.file.fixture.FaultyDisk.Crash;
 import io.balsa.raft.storage.file.fixture.FaultyDisk.PowerCut;
 import io.balsa.raft.storage.file.fixture.Samples;
 import java.io.ByteArrayInputStream;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -103,6 +105,7 @@ class OfflineReplayTest {
         ByteArrayInputStream contents =
                 new ByteArrayInputStream(Samples.contents(BACKUP.last(), BYTES).array());
         assertThat(OfflineStore.on(disk)
+                        .withClock(InstantSource.fixed(Instant.EPOCH))
                         .replay(IDENTITY, "http://10.0.0.1:7001", BACKUP, contents, new Entries(runs, 9)))
                 .isEqualTo(FORCED);
     }

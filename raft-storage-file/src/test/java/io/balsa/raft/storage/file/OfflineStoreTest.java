@@ -32,6 +32,8 @@ import io.balsa.raft.storage.file.fixture.Samples.Contents;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
@@ -182,10 +184,10 @@ class OfflineStoreTest {
         "4294967295, 4294967296",
         "4294967300, 4294967301"
     })
-    @DisplayName("skips a million terms in each restore of a node or group, but none near the limit of a stamp")
+    @DisplayName("skips a million terms in a restore without a usable clock, but none near the limit of a stamp")
     void raisesTheTermOfARestore(long term, long expected) {
         LogPosition last = new LogPosition(70, term);
-        for (OfflineStore store : List.of(OfflineStore.on(new FaultyDisk()), OfflineStore.on(new FaultyDisk(), 7))) {
+        for (OfflineStore store : withoutAClock()) {
             store.seed(
                     IDENTITY,
                     announced(last, 100),
@@ -195,10 +197,17 @@ class OfflineStoreTest {
         }
     }
 
+    private static List<OfflineStore> withoutAClock() {
+        InstantSource unset = InstantSource.fixed(Instant.EPOCH);
+        return List.of(
+                OfflineStore.on(new FaultyDisk()).withClock(unset),
+                OfflineStore.on(new FaultyDisk(), 7).withClock(unset));
+    }
+
     /** A node's store and a group's, as restored from a backup in this term. */
     private static List<OfflineStore> restored(long term) {
         LogPosition last = new LogPosition(70, term);
-        List<OfflineStore> stores = List.of(OfflineStore.on(new FaultyDisk()), OfflineStore.on(new FaultyDisk(), 7));
+        List<OfflineStore> stores = withoutAClock();
         for (OfflineStore store : stores) {
             store.seed(
                     IDENTITY,
@@ -240,7 +249,7 @@ class OfflineStoreTest {
         long restoredTerm = restored.forceMembership(SOLE_VOTER).entry().term();
 
         assertThat(forcedTerm).isEqualTo(20_002);
-        assertThat(restoredTerm).isEqualTo(1_000_001);
+        assertThat(restoredTerm).isGreaterThan(1_000_000);
     }
 
     @Test
@@ -274,7 +283,8 @@ class OfflineStoreTest {
     void reportsThePreviousMembership() {
         FaultyDisk disk = new FaultyDisk();
         OfflineStore.on(disk).seed(IDENTITY, EXPORTED, exported());
-        assertThat(OfflineStore.on(disk).forceMembership(SOLE_VOTER).before()).isEqualTo(EXPORTED.membership());
+        OfflineStore unsetClock = OfflineStore.on(disk).withClock(InstantSource.fixed(Instant.EPOCH));
+        assertThat(unsetClock.forceMembership(SOLE_VOTER).before()).isEqualTo(EXPORTED.membership());
 
         FileStorage storage = FileStorage.on(disk);
         open(storage);

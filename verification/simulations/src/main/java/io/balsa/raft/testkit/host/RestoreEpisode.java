@@ -20,6 +20,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -152,7 +154,8 @@ final class RestoreEpisode {
     /** Creates a store from the backup, like {@code balsa restore}. */
     private void seed(Backup backup) {
         SimulatedHost host = backup.host;
-        OfflineStore store = OfflineStore.on(host.disk(), backup.group.id);
+        OfflineStore store =
+                OfflineStore.on(host.disk(), backup.group.id).withClock(InstantSource.fixed(Instant.EPOCH));
         try (InputStream in = new ByteArrayInputStream(backup.file.toByteArray())) {
             SnapshotInfo snapshot = ExportedSnapshot.read(in).info();
             store.seed(new NodeIdentity(SimulatedHost.CLUSTER, host.member.id(), draws.nextLong() | 1), snapshot, in);
