@@ -5,7 +5,6 @@ import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.GroupProgress;
 import io.balsa.raft.cli.common.Output;
 import io.balsa.raft.cluster.Member;
-import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.file.NioDisk;
@@ -169,9 +168,13 @@ public final class ClusterRestore {
 
     private void restoreNode(OfflineStore store, NodeIdentity identity, Member self) throws IOException {
         try (InputStream contents = GroupFile.openContents(backup.file(0))) {
-            store.seed(identity, Objects.requireNonNull(intact.get(0)), contents);
+            store.replay(
+                    identity,
+                    self.address(),
+                    Objects.requireNonNull(intact.get(0)),
+                    contents,
+                    OfflineStore.LaterEntries.NONE);
         }
-        store.forceMembership(Membership.ofVoters(List.of(self)));
     }
 
     private void report(Origin origin, NodeIdentity identity) {

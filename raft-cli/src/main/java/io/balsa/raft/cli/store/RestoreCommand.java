@@ -9,6 +9,7 @@ import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.OfflineStore.LaterEntries;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
@@ -91,8 +92,10 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
         } else if (Files.isDirectory(file)) {
             throw new CommandFailure(
                     ExitCode.USAGE, file + " is a directory; to restore all its groups, add --all-groups");
+        } else if (group.id().isPresent()) {
+            restoreGroup(Membership.ofVoters(List.of(self)));
         } else {
-            restoreOne(Membership.ofVoters(List.of(self)));
+            print(restoreNode(self, LaterEntries.NONE), ClusterRestore.advice(false));
         }
         return ExitCode.OK;
     }
@@ -128,24 +131,26 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
                 replay.continueWith(survivor);
             }
             replay.requireTarget();
-            ExportedSnapshot backup = seed((identity, snapshot, contents) ->
-                    group.store(data).replay(identity, self.address(), snapshot, contents, replay));
+            ExportedSnapshot backup = restoreNode(self, replay);
             List<String> lines = new ArrayList<>(replay.summary());
             lines.addAll(ClusterRestore.advice(false));
             print(backup, lines, Map.of("replay", replay.json()));
         }
     }
 
-    private void restoreOne(Membership alone) throws CommandFailure {
+    private ExportedSnapshot restoreNode(Member self, LaterEntries entries) throws CommandFailure {
+        return seed((identity, snapshot, contents) ->
+                group.store(data).replay(identity, self.address(), snapshot, contents, entries));
+    }
+
+    private void restoreGroup(Membership alone) throws CommandFailure {
         ExportedSnapshot backup = seed();
         try {
             group.store(data).forceMembership(alone);
         } catch (StorageException e) {
-            throw new CommandFailure(e.getMessage() + "; the restore is incomplete: "
-                    + (group.id().isPresent()
-                            ? "finish it with force-membership --group"
-                            : "empty " + data + " and repeat it"));
+            throw new CommandFailure(
+                    e.getMessage() + "; the restore is incomplete: finish it with force-membership --group");
         }
-        print(backup, ClusterRestore.advice(group.id().isPresent()));
+        print(backup, ClusterRestore.advice(true));
     }
 }

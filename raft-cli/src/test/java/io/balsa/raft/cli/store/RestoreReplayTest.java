@@ -3,6 +3,7 @@ package io.balsa.raft.cli.store;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cli.BalsaMain;
@@ -30,6 +31,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -202,6 +204,21 @@ class RestoreReplayTest {
         assertThat(balsa("restore @backup --replay @old --data @old" + SELF).err())
                 .contains("another directory");
         assertThat(Directories.fingerprints(directory.resolve("old"))).isEqualTo(source);
+    }
+
+    @Test
+    @DisplayName("without --replay too, keeps nodes out of a failed restore, and replaces what that left")
+    void plainRestoreIsAllOrNothing() throws IOException {
+        write("old", 3, "backup");
+        byte[] backup = Files.readAllBytes(directory.resolve("backup"));
+        Files.write(directory.resolve("short"), Arrays.copyOf(backup, backup.length - 1));
+
+        balsa("restore @short --data @new" + SELF).exitedWith(1);
+        assertThatThrownBy(() -> count("new")).hasStackTraceContaining("partly restored");
+        balsa("restore @backup --data @new" + SELF).succeeded();
+
+        assertThat(directory.resolve("new/identity.restoring")).doesNotExist();
+        assertThat(count("new")).isEqualTo(3);
     }
 
     private void refuses(String source, String words) {

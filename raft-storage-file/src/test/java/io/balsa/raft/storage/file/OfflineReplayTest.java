@@ -17,6 +17,8 @@ import io.balsa.raft.storage.file.fixture.FaultyDisk.Crash;
 import io.balsa.raft.storage.file.fixture.FaultyDisk.PowerCut;
 import io.balsa.raft.storage.file.fixture.Samples;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -32,7 +34,6 @@ class OfflineReplayTest {
     private static final SnapshotInfo BACKUP = Samples.announced(new LogPosition(70, 4), BYTES);
     private static final List<EntryRun> RUNS =
             List.of(Samples.run(71, 4, "a", "b"), Samples.run(73, 6, "c"), Samples.runOfSize(74, 6, 10_000));
-    private static final LogPosition FORCED = new LogPosition(75, 1_000_009);
 
     private record Entries(List<EntryRun> runs, long highestTerm) implements OfflineStore.LaterEntries {
 
@@ -45,12 +46,22 @@ class OfflineReplayTest {
     @ParameterizedTest
     @EnumSource(Crash.class)
     void aPowerCutAtAnyPointLeavesTheWholeStoreOrOneThatNodesRefuse(Crash mode) {
+        cutPowerEverywhere(mode, RUNS);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Crash.class)
+    void soDoesAPowerCutInARestoreWithoutEntries(Crash mode) {
+        cutPowerEverywhere(mode, List.of());
+    }
+
+    private static void cutPowerEverywhere(Crash mode, List<EntryRun> runs) {
         int refused = 0;
         for (int operation = 0; ; operation++) {
             FaultyDisk disk = new FaultyDisk().cutPowerAt(operation);
             try {
-                replay(disk, RUNS);
-                assertComplete(disk.crash(Crash.LOSE_ALL, Samples.seededRandom(0)));
+                replay(disk, runs);
+                assertComplete(disk.crash(Crash.LOSE_ALL, Samples.seededRandom(0)), runs);
                 break;
             } catch (PowerCut e) {
                 FaultyDisk crashed = disk.crash(mode, Samples.seededRandom(operation));
@@ -59,9 +70,9 @@ class OfflineReplayTest {
                         assertRefused(crashed);
                         refused++;
                     }
-                    replay(crashed, RUNS);
+                    replay(crashed, runs);
                 }
-                assertComplete(crashed);
+                assertComplete(crashed, runs);
             }
         }
 
@@ -86,9 +97,23 @@ class OfflineReplayTest {
                     assertRefused(crashed);
                     replay(crashed, RUNS);
                 }
-                assertComplete(crashed);
+                assertComplete(crashed, RUNS);
             }
         }
+    }
+
+    @Test
+    void anInterruptedReplayRefusesASeedAndGivesWayToARestoreWithoutEntries() throws IOException {
+        FaultyDisk disk = new FaultyDisk();
+        disk.create(FileNames.RESTORING).close();
+        assertThatThrownBy(() -> OfflineStore.on(disk).seed(IDENTITY, BACKUP, InputStream.nullInputStream()))
+                .hasMessageContaining("partly restored");
+        assertThatThrownBy(() -> replay(disk, List.of(RUNS.get(0), RUNS.get(2))))
+                .hasMessageContaining("cannot follow");
+
+        replay(disk, List.of());
+
+        assertComplete(disk, List.of());
     }
 
     @Test
@@ -98,7 +123,7 @@ class OfflineReplayTest {
 
         assertThatThrownBy(() -> replay(disk, List.of())).hasMessageContaining("already exists");
 
-        assertComplete(disk);
+        assertComplete(disk, RUNS);
     }
 
     private static void replay(Disk disk, List<EntryRun> runs) {
@@ -106,25 +131,38 @@ class OfflineReplayTest {
                 new ByteArrayInputStream(Samples.contents(BACKUP.last(), BYTES).array());
         assertThat(OfflineStore.on(disk)
                         .withClock(InstantSource.fixed(Instant.EPOCH))
-                        .replay(IDENTITY, "http://10.0.0.1:7001", BACKUP, contents, new Entries(runs, 9)))
-                .isEqualTo(FORCED);
+                        .replay(
+                                IDENTITY,
+                                "http://10.0.0.1:7001",
+                                BACKUP,
+                                contents,
+                                runs.isEmpty() ? OfflineStore.LaterEntries.NONE : new Entries(runs, 9)))
+                .isEqualTo(forcedAfter(runs));
+    }
+
+    private static LogPosition forcedAfter(List<EntryRun> runs) {
+        return runs.isEmpty() ? new LogPosition(71, 1_000_004) : new LogPosition(75, 1_000_009);
     }
 
     private static void assertRefused(FaultyDisk disk) {
         assertThatThrownBy(() -> Samples.open(FileStorage.on(disk.copy()))).hasMessageContaining("partly restored");
     }
 
-    private static void assertComplete(FaultyDisk disk) {
+    private static void assertComplete(FaultyDisk disk, List<EntryRun> runs) {
         assertThat(disk.list()).doesNotContain(FileNames.RESTORING);
         try (Storage storage = FileStorage.builder(disk).repairFromPeers(false).build()) {
             StoredState state = Samples.open(storage);
             assertThat(state.snapshot()).hasValue(BACKUP);
-            assertThat(state.last()).isEqualTo(FORCED);
-            assertThat(state.hardState().currentTerm()).isEqualTo(FORCED.term());
-            assertThat(Samples.entries(storage, 71, 74))
+            assertThat(state.last()).isEqualTo(forcedAfter(runs));
+            assertThat(state.hardState().currentTerm())
+                    .isEqualTo(forcedAfter(runs).term());
+            assertThat(Samples.entries(storage, 71, forcedAfter(runs).index() - 1))
                     .isEqualTo(
-                            RUNS.stream().flatMap(run -> run.entries().stream()).toList());
-            assertThat(Samples.entries(storage, 75, 75))
+                            runs.stream().flatMap(run -> run.entries().stream()).toList());
+            assertThat(Samples.entries(
+                            storage,
+                            forcedAfter(runs).index(),
+                            forcedAfter(runs).index()))
                     .extracting(LogEntry::kind)
                     .containsExactly(EntryKind.MEMBERSHIP);
         }

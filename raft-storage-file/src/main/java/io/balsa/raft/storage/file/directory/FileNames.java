@@ -14,7 +14,7 @@ public final class FileNames {
     public static final String HARD_STATE = "hard-state";
 
     /**
-     * The name of the identity file until all groups are restored, or a replay is complete. Every release refuses a store
+     * The name of the identity file until a restore is complete. Every release refuses a store
      * without an identity file, so none can open a partial restore.
      */
     public static final String RESTORING = IDENTITY + ".restoring";

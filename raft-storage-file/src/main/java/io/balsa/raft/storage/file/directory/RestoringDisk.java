@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A directory as a replay sees it: an ordinary single-group store, whose identity file is really named {@link FileNames#RESTORING}. That
+ * A directory as a restore sees it: an ordinary single-group store, whose identity file is really named {@link FileNames#RESTORING}. That
  * name keeps nodes out from the first write to the last. The caller holds the store's lock throughout. Not thread-safe.
  */
 public final class RestoringDisk extends ForwardingDisk {
@@ -20,7 +20,7 @@ public final class RestoringDisk extends ForwardingDisk {
         super(disk);
     }
 
-    /** Claims a directory without a store, or deletes what an interrupted replay has left there. */
+    /** Claims a directory without a store, or deletes what an interrupted restore has left there. */
     public static RestoringDisk begin(Disk disk) throws IOException {
         List<String> files = disk.list();
         List<String> stored = files.stream().filter(FileNames::isStored).toList();

@@ -53,6 +53,7 @@ public final class StoreCreation {
     }
 
     private void requireNoStore() throws IOException {
+        StoreDirectory.requireNotRestoring(disk, disk.list());
         List<String> stored =
                 disk.list().stream().filter(FileNames::isStored).sorted().toList();
         if (!stored.isEmpty()) {
