@@ -64,7 +64,8 @@ public interface SnapshotAdmin {
      *     reads are waiting; or a {@link NodeStoppedException}. The default implementation is unsupported
      */
     default CompletableFuture<List<EntryRun>> committedEntries(LogPosition after, int maxBytes) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node cannot read its log"));
+        return CompletableFuture.failedFuture(new UnsupportedOperationException(getClass()
+                        .getName() + " does not implement SnapshotAdmin.committedEntries; a wrapper must forward it"));
     }
 
     /** The newest snapshot of this node, taken here or received from a leader; empty if there is none. */

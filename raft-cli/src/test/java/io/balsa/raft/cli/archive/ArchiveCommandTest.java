@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.SnapshotAdmin;
 import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.fixtures.ChildProcess;
 import io.balsa.raft.fixtures.InProcess;
@@ -21,6 +22,8 @@ import io.balsa.raft.remote.http.Right;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.NioDisk;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -206,6 +209,26 @@ class ArchiveCommandTest {
 
         archive = directory.resolve("data");
         assertThat(archiveAs("admin").exitedWith(1).err()).contains("neither empty nor an archive");
+    }
+
+    @Test
+    void aWrapperThatDoesNotForwardTheLogIsRefused() {
+        SnapshotAdmin snapshots = proxy(
+                SnapshotAdmin.class,
+                (self, method, arguments) -> method.getName().equals("committedEntries")
+                        ? InvocationHandler.invokeDefault(self, method, arguments)
+                        : method.invoke(node.snapshots(), arguments));
+        RaftNode wrapper = proxy(
+                RaftNode.class,
+                (self, method, arguments) ->
+                        method.getName().equals("snapshots") ? snapshots : method.invoke(node, arguments));
+        serve(RaftEndpoint.builder(wrapper).admin());
+
+        assertThat(archiveAs("admin").exitedWith(1).err()).contains("committedEntries; a wrapper must forward it");
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     private RaftNode startNode(Path data) {

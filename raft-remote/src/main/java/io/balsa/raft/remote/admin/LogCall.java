@@ -43,6 +43,9 @@ record LogCall(RaftNode node, Request request) {
         if (failure instanceof StorageException) {
             return page(LogPage.Status.GONE, readIndex, List.of());
         }
+        if (failure instanceof UnsupportedOperationException) { // no retry can help, as with a witness
+            return Response.error(409, String.valueOf(failure.getMessage()));
+        }
         return failure instanceof IllegalArgumentException
                 ? page(LogPage.Status.CONFLICT, readIndex, List.of())
                 : unavailable(failure);
