@@ -74,7 +74,7 @@ record ApplyFindings(Census census, boolean hosted) {
                         : "Unless the cause is a fault of the machines, skip it: start")
                 + " every member" + (survivors.isEmpty() ? "" : ", beginning with " + survivors + ",")
                 + " with BALSA_SKIP_COMMAND=" + String.join(",", byIndex.values())
-                + " and keep that until doctor says that it can go"
+                + " and keep that; doctor then says how long it must stay"
                 + (isRunning ? "; see 'A command that never ends' in docs/operating/application.md" : "");
     }
 

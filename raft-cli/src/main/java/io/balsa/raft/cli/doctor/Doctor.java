@@ -435,8 +435,8 @@ public final class Doctor {
                 .or(this::overload)
                 .or(() -> ownProblem(
                         "VERSIONS_DIFFER", Finding.VERSIONS_DIFFER, "once all members run one build, run 'verify'"))
-                .or(() ->
-                        ownProblem("COMMAND_SKIPPED", Finding.COMMAND_SKIPPED, "a note says when the setting can go"));
+                .or(() -> ownProblem(
+                        "COMMAND_SKIPPED", Finding.COMMAND_SKIPPED, "a note says how long the setting must stay"));
     }
 
     private Optional<Diagnosis> overload() {
