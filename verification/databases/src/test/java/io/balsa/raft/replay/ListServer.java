@@ -27,6 +27,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -53,14 +54,19 @@ final class ListServer implements AutoCloseable {
                         .listen("127.0.0.1:" + port)
                         .tls(Tls.sharedSecret(home.resolveSibling("secret")))
                         .build());
-        list = switch (store) {
-            case MEMORY -> inMemory(builder);
-            case SQLITE -> inSqlite(builder, home.resolve("list.db"));
-            case ROCKSDB -> inRocksDb(builder, home.resolve("rocksdb"));
-            case WITNESS -> asWitness(builder);
-        };
+        list = attach(store, home, builder, number -> {});
         node = members.apply(builder).build();
         node.start();
+    }
+
+    /** Gives the builder its state machine, which passes each number to {@code check} after writing it. Returns the query for the list. */
+    static Supplier<List<Long>> attach(Store store, Path home, RaftNode.Builder builder, LongConsumer check) {
+        return switch (store) {
+            case MEMORY -> inMemory(builder, check);
+            case SQLITE -> inSqlite(builder, home.resolve("list.db"), check);
+            case ROCKSDB -> inRocksDb(builder, home.resolve("rocksdb"), check);
+            case WITNESS -> asWitness(builder);
+        };
     }
 
     /** Runs until its input ends. Arguments: the store, the directory, the id, the clients' port and three peer ports. */
@@ -109,12 +115,13 @@ final class ListServer implements AutoCloseable {
         return List::of;
     }
 
-    private static Supplier<List<Long>> inMemory(RaftNode.Builder builder) {
+    private static Supplier<List<Long>> inMemory(RaftNode.Builder builder, LongConsumer check) {
         List<Long> list = new ArrayList<>();
         builder.stateMachine(new StateMachine() {
             @Override
             public byte[] apply(Command command) {
                 list.add(number(command.data()));
+                check.accept(number(command.data()));
                 return bytes(list.size() - 1L);
             }
 
@@ -136,7 +143,7 @@ final class ListServer implements AutoCloseable {
         return () -> List.copyOf(list);
     }
 
-    private static Supplier<List<Long>> inSqlite(RaftNode.Builder builder, Path file) {
+    private static Supplier<List<Long>> inSqlite(RaftNode.Builder builder, Path file, LongConsumer check) {
         SqliteStateMachine database = new SqliteStateMachine(file, new SqliteCommands() {
             @Override
             public void initialize(Connection db) throws SQLException {
@@ -152,6 +159,7 @@ final class ListServer implements AutoCloseable {
                     insert.setLong(1, number(command.data()));
                     try (ResultSet row = insert.executeQuery()) {
                         row.next();
+                        check.accept(number(command.data()));
                         return bytes(row.getLong(1) - 1);
                     }
                 }
@@ -170,12 +178,13 @@ final class ListServer implements AutoCloseable {
         });
     }
 
-    private static Supplier<List<Long>> inRocksDb(RaftNode.Builder builder, Path directory) {
+    private static Supplier<List<Long>> inRocksDb(RaftNode.Builder builder, Path directory, LongConsumer check) {
         byte[] size = new byte[1];
         RocksStateMachine database = new RocksStateMachine(directory, (batch, command) -> {
             byte[] position = batch.get(size).orElse(bytes(0));
             batch.put(position, bytes(number(command.data())));
             batch.put(size, bytes(number(position) + 1));
+            check.accept(number(command.data()));
             return position;
         });
         builder.stateMachine(database);
