@@ -26,4 +26,16 @@ public record RunTiming(
         return new RunTiming(
                 chaosNanos, faultIntervalNanos, clients, clientPauseNanos, percent, quietTail, checksStability);
     }
+
+    /** Returns a copy without the period in which the leader must not change. */
+    public RunTiming withoutStabilityCheck() {
+        return new RunTiming(
+                chaosNanos,
+                faultIntervalNanos,
+                clients,
+                clientPauseNanos,
+                sessionPercent,
+                quietTail,
+                /* checksStability= */ false);
+    }
 }
