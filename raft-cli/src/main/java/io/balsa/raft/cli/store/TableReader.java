@@ -92,7 +92,7 @@ final class TableReader {
         long valueBytes = 0;
         for (long left = rows; left > 0; left--) {
             if (isWanted) {
-                RowSize size = passRow("row " + (rows - left + 1) + " of table '" + name + "'");
+                RowSize size = passRow(name, rows - left + 1);
                 keyBytes += size.keyBytes();
                 valueBytes += size.valueBytes();
             } else {
@@ -103,18 +103,22 @@ final class TableReader {
         return new Table(name, rows, keyBytes, valueBytes);
     }
 
-    private RowSize passRow(String row) throws IOException, CommandFailure {
+    private RowSize passRow(String table, long number) throws IOException, CommandFailure {
         try {
             byte[] key = readBlob("key");
             byte[] value = readBlob("value");
             action.accept(key, value);
             return new RowSize(key.length, value.length);
         } catch (RowRefused e) {
-            throw new CommandFailure("cannot print " + row + ": " + e.getMessage());
+            throw unprintable(table, number, String.valueOf(e.getMessage()));
         } catch (OutOfMemoryError e) {
             // Escapes can multiply a row's size. Only this thread allocates, and the row's copies are garbage by now.
-            throw new CommandFailure("cannot print " + row + ": it is " + tooLarge());
+            throw unprintable(table, number, "it is " + tooLarge());
         }
+    }
+
+    private static CommandFailure unprintable(String table, long number, String reason) {
+        return new CommandFailure("cannot print row " + number + " of table '" + table + "': " + reason);
     }
 
     private static String tooLarge() {

@@ -19,6 +19,7 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.NioDisk;
+import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -185,6 +186,16 @@ class LogCommandTest {
         assertThat(json().path("dataBase64").asString()).isEqualTo("b25l");
         assertThat(log("dump --data DIR/store --from 9")).isZero();
         assertThat(err.toString()).contains("none of these entries, only 1 to 3");
+    }
+
+    @Test
+    @DisplayName("dump leaves no entry in a buffer")
+    void dumpFlushes() {
+        BalsaMain.commandLine()
+                .setOut(new PrintWriter(new BufferedWriter(out), true))
+                .execute("log", "dump", "--data=" + directory.resolve("store"));
+
+        assertThat(out.toString().lines()).hasSize(3);
     }
 
     @Test

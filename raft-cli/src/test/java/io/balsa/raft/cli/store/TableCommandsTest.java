@@ -24,6 +24,7 @@ import io.balsa.raft.typed.Key;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.StateTable;
 import io.balsa.raft.typed.TypedStateMachine;
+import java.io.BufferedWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -169,6 +170,60 @@ class TableCommandsTest {
                 .contains("{\"keyInt64\":\"7017280452245743464\",\"valueBase64\":\"MQ==\"}");
         assertThat(run(0, "rows --table items --keys text --values int64 --data DIR/store"))
                 .contains("{\"keyText\":\"12\",\"valueBase64\":\"cmlwZQ==\"}");
+    }
+
+    @Test
+    void recognizesEveryKindOfJsonValue() throws IOException {
+        List<String> json = List.of("-0", "1.5E+3", "2e-1", " true\n", "\tfalse", "null ", " \"a\"", "\r[]", "{}");
+        List<String> text = List.of("-", "01", "1.", "1e", "+1", "1a", "2024-01-01", "truer", "nul", "NaN", " ");
+        Stream.concat(json.stream(), text.stream()).forEach(value -> shop.items.put("is " + value, value));
+        store(false, shop.snapshot().orElseThrow());
+
+        List<String> rows = run(0, "rows --table items --data DIR/store");
+
+        assertThat(rows)
+                .filteredOn(row -> row.contains("\"is ") && row.contains("\"value\":"))
+                .hasSameSizeAs(json);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1000})
+    void aFailedWriteEndsTheRowsWithAnError(int largeRows) throws IOException {
+        for (long key = 0; key < largeRows; key++) {
+            shop.raw.put(key, new byte[1000]);
+        }
+        store(true, shop.snapshot().orElseThrow());
+        StringWriter offered = new StringWriter();
+        PrintWriter full = new PrintWriter(offered, true) {
+            @Override
+            public void flush() {
+                setError();
+            }
+        };
+        err = new StringWriter();
+
+        int exited = BalsaMain.commandLine()
+                .setOut(full)
+                .setErr(new PrintWriter(err, true))
+                .execute("log", "snapshot", "rows", "--table=raw", "--data=" + directory.resolve("store"));
+
+        assertThat(exited).isEqualTo(1);
+        assertThat(err.toString()).contains("the output is closed or full");
+        assertThat(offered.toString().lines()).hasSizeLessThan(100);
+    }
+
+    @Test
+    void bufferedRowsPrecedeTheErrorThatEndsThem() throws IOException {
+        shop.items.put("apple", "[".repeat(100_001));
+        store(true, shop.snapshot().orElseThrow());
+        StringWriter terminal = new StringWriter();
+
+        BalsaMain.commandLine()
+                .setOut(new PrintWriter(new BufferedWriter(terminal), true))
+                .setErr(new PrintWriter(terminal, true))
+                .execute("log", "snapshot", "rows", "--table=items", "--data=" + directory.resolve("store"));
+
+        assertThat(terminal.toString()).startsWith("{\"key\":12,").contains("cannot print row 2");
     }
 
     @Test
