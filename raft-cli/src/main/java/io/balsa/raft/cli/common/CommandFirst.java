@@ -39,9 +39,9 @@ final class CommandFirst implements IParameterPreprocessor {
         int at = 0;
         while (at < words.size() && !command.subcommands().isEmpty()) {
             String word = words.get(at);
-            String name = word.split("=", 2)[0];
+            String name = nameOf(word);
             CommandLine next = command.subcommands().get(word);
-            Optional<OptionSpec> option = optionsNamed(name, command).findFirst();
+            Optional<OptionSpec> option = optionNamed(name, command);
             if (next != null) {
                 result.add(word);
                 command = next.getCommandSpec();
@@ -73,7 +73,16 @@ final class CommandFirst implements IParameterPreprocessor {
         return result;
     }
 
-    /** The command's own option comes first. */
+    /** An option's word without the value that may be attached to it. */
+    static String nameOf(String word) {
+        return word.split("=", 2)[0];
+    }
+
+    /** The command's own option, or else the first of a command below it. */
+    static Optional<OptionSpec> optionNamed(String name, CommandSpec command) {
+        return optionsNamed(name, command).findFirst();
+    }
+
     private static Stream<OptionSpec> optionsNamed(String name, CommandSpec command) {
         return Stream.concat(
                 Stream.ofNullable(command.optionsMap().get(name)),

@@ -9,6 +9,7 @@ import io.balsa.raft.examples.kvstore.server.KvServer;
 import io.balsa.raft.examples.kvstore.server.ServerSettings;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Properties;
 import java.util.function.Function;
 import picocli.CommandLine;
@@ -30,8 +31,10 @@ import picocli.CommandLine.ScopeType;
             "1:failed or refused, key absent, or value mismatch",
             "2:usage error",
             "3:the outcome of a write or change is unknown"
-        },
-        subcommands = {
+        })
+public final class KvStoreMain extends MainCommand {
+
+    private static final List<Class<?>> COMMANDS = List.of(
             ServerCommand.class,
             ClientCommands.Put.class,
             ClientCommands.Get.class,
@@ -47,9 +50,7 @@ import picocli.CommandLine.ScopeType;
             ClientCommands.Size.class,
             ClientCommands.Stats.class,
             ClientCommands.Flush.class,
-            DemoCommand.class
-        })
-public final class KvStoreMain extends MainCommand {
+            DemoCommand.class);
 
     private KvStoreMain() {}
 
@@ -63,24 +64,28 @@ public final class KvStoreMain extends MainCommand {
         // The JDK reads this property once, when it creates its first HTTP server. Without it, each reply waits 40 ms
         // for a TCP acknowledgement.
         System.setProperty("sun.net.httpserver.nodelay", "true");
-        System.exit(execute(commandLine(new ServerCommand(parts)), args));
+        System.exit(execute(commandLineFor(args, parts), args));
     }
 
     /** Returns the command line, whose {@code execute} returns an exit code instead of ending the process. */
     public static CommandLine commandLine() {
-        return commandLine(new ServerCommand(KvServer.Parts::usual));
+        return complete(withoutCommands(KvServer.Parts::usual), COMMANDS);
     }
 
-    private static CommandLine commandLine(ServerCommand server) {
+    static CommandLine commandLineFor(String[] args, Function<ServerSettings, KvServer.Parts> parts) {
+        return complete(withoutCommands(parts), COMMANDS, args);
+    }
+
+    private static CommandLine withoutCommands(Function<ServerSettings, KvServer.Parts> parts) {
         IFactory factory = new IFactory() {
             @Override
             public <T> T create(Class<T> type) throws Exception {
-                return type.isInstance(server)
-                        ? type.cast(server)
+                return type == ServerCommand.class
+                        ? type.cast(new ServerCommand(parts))
                         : CommandLine.defaultFactory().create(type);
             }
         };
-        return complete(new KvCommandLine(new KvStoreMain(), factory));
+        return new KvCommandLine(new KvStoreMain(), factory);
     }
 
     static final class Version implements CommandLine.IVersionProvider {
