@@ -14,6 +14,7 @@ import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.storage.file.OfflineStore;
 import io.balsa.raft.storage.file.StoreInspection;
@@ -223,13 +224,17 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         return found[0];
     }
 
-    /** The newest snapshot that the log continues. */
+    /** The newest intact snapshot that the log continues. */
     private static Point newestSnapshot(Path directory, StoreInspection store, StoreReport report)
             throws IOException, CommandFailure {
         for (StoreReport.Snapshot snapshot : report.snapshots()) {
             if (snapshot.info().isPresent() && holds(store, report.log(), snapshot.last())) {
                 try (SnapshotSource source = store.openSnapshot(snapshot.last())) {
                     return Point.of(snapshot.last(), new SnapshotStreams.Input(source));
+                } catch (IOException e) {
+                    if (!(e.getCause() instanceof CorruptionException)) { // the overview checks only the header
+                        throw e;
+                    }
                 }
             }
         }

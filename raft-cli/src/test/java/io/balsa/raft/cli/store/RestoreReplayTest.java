@@ -190,6 +190,22 @@ class RestoreReplayTest {
     }
 
     @Test
+    @DisplayName("does without the directory's corrupt snapshot, if the log shows the history")
+    void passesOverACorruptSnapshot() throws IOException {
+        write("old", 3, "backup");
+        write("old", 2);
+        Path snapshot = Directories.list(directory.resolve("old"), name -> name.endsWith(".snap"))
+                .get(0);
+        byte[] bytes = Files.readAllBytes(snapshot);
+        bytes[bytes.length - 10]++;
+        Files.write(snapshot, bytes);
+
+        balsa("restore @backup --replay @old --data @new" + SELF).succeeded();
+
+        assertThat(count("new")).isEqualTo(5);
+    }
+
+    @Test
     @DisplayName("refuses hosts, and a target that holds a store")
     void refusesHostsAndStores() throws IOException {
         write("old", 3, "backup");
