@@ -359,7 +359,8 @@ final class AgentAssembly {
                 .map(durable -> durable.homeOf(
                         applied, committed, () -> status.read().term(), rebuild.orElseThrow(), seams.probe()))
                 .orElse(StateHome.MEMORY);
-        Watches.Factory watches = ParkedReads.at(new WatchPace(seams.clock(), budgets.watches()));
+        Watches.Factory watches = ParkedReads.at(
+                new WatchPace(seams.clock(), budgets.watches()), new WatchPace(seams.clock(), budgets.wokenWatches()));
         ApplyPace pace = new ApplyPace(
                 seams.clock(),
                 parts.config().applyWindow().toNanos(),

@@ -18,6 +18,22 @@ public record KeyRange<K extends Comparable<? super K>>(
         return new KeyRange<K>(null, null, /* descending= */ false);
     }
 
+    public static <K extends Comparable<? super K>> KeyRange<K> only(K key) {
+        Bound<K> bound = new Bound<>(key, /* inclusive= */ true);
+        return new KeyRange<>(bound, bound, /* descending= */ false);
+    }
+
+    public static KeyRange<String> startingWith(String prefix) {
+        int last = prefix.length() - 1;
+        while (last >= 0 && prefix.charAt(last) == Character.MAX_VALUE) {
+            last--;
+        }
+        Bound<String> high = last < 0
+                ? null
+                : new Bound<>(prefix.substring(0, last) + (char) (prefix.charAt(last) + 1), /* inclusive= */ false);
+        return new KeyRange<>(new Bound<>(prefix, /* inclusive= */ true), high, /* descending= */ false);
+    }
+
     /** The part of this range that also meets a lower bound. */
     public KeyRange<K> above(Bound<K> bound) {
         return meets(bound.key, low, 1) ? new KeyRange<>(bound, high, descending) : this;
@@ -52,7 +68,7 @@ public record KeyRange<K extends Comparable<? super K>>(
     }
 
     /** @param side 1 for a lower bound, and -1 for an upper bound */
-    private boolean meets(K key, @Nullable Bound<K> bound, int side) {
+    static <K extends Comparable<? super K>> boolean meets(K key, @Nullable Bound<K> bound, int side) {
         if (bound == null) {
             return true;
         }

@@ -21,13 +21,15 @@ record IndexedRows<K extends Comparable<? super K>, V>(
 
     @Override
     public boolean isEmpty(KeyRange<Key> range) {
-        return read(trees -> indexIn(trees).first(entries(range)) == null);
+        KeyRange<IndexEntry<K>> entries = entries(range);
+        return read(trees -> indexIn(trees).first(entries) == null);
     }
 
     /** It takes no capture, which would make the next write copy a path of each tree. */
     @Override
     public Optional<Map.Entry<K, V>> first(KeyRange<Key> range) {
-        return read(trees -> Optional.ofNullable(indexIn(trees).first(entries(range)))
+        KeyRange<IndexEntry<K>> entries = entries(range);
+        return read(trees -> Optional.ofNullable(indexIn(trees).first(entries))
                         .map(entry -> trees.rows().row(entry.row())))
                 .map(table::entry);
     }
@@ -55,7 +57,9 @@ record IndexedRows<K extends Comparable<? super K>, V>(
         return paging.page(table.decoding(scan, entry -> entry), cursor, limit, scan::decode, entry -> entry);
     }
 
+    /** Every read begins here. */
     private KeyRange<IndexEntry<K>> entries(KeyRange<Key> range) {
+        table.onRead(table.rows().watches().ofIndex(function.number()), range);
         return new KeyRange<>(bound(range.low()), bound(range.high()), range.descending());
     }
 

@@ -85,12 +85,9 @@ public final class TableRange<K extends Comparable<? super K>, V> implements Ite
             throw new IllegalArgumentException("only a string can be a prefix, not a "
                     + prefix.getClass().getName() + "; give the range a lower and an upper bound instead");
         }
-        int last = text.length() - 1;
-        while (last >= 0 && text.charAt(last) == Character.MAX_VALUE) {
-            last--;
-        }
+        Bound<String> end = KeyRange.startingWith(text).high();
         TableRange<K, V> open = atLeast(prefix);
-        return last < 0 ? open : open.below((K) (text.substring(0, last) + (char) (text.charAt(last) + 1)));
+        return end == null ? open : open.below((K) end.key());
     }
 
     /** The same keys in the opposite order. Bounds keep their meaning. */

@@ -26,6 +26,7 @@ public interface Hosting {
             ByteBudget committed,
             ByteBudget unsynced,
             TimeBudget watches,
+            TimeBudget wokenWatches,
             LoadPermits loads) {
 
         public static Budgets of(RaftConfig config) {
@@ -51,6 +52,7 @@ public interface Hosting {
                     ByteBudget.withOversized(pendingBytes, threshold, pendingBytes),
                     ByteBudget.withOversized(unsyncedBytes, threshold, unsyncedBytes),
                     new TimeBudget(),
+                    new TimeBudget(),
                     new LoadPermits(threshold));
         }
 
@@ -62,6 +64,7 @@ public interface Hosting {
                     committed.share(GROUP_SHARE),
                     unsynced.share(GROUP_SHARE),
                     watches,
+                    wokenWatches,
                     loads);
         }
 

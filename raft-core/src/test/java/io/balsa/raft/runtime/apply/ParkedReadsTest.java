@@ -55,7 +55,8 @@ class ParkedReadsTest {
             new ByteBudget(1 << 20),
             Probe.NONE,
             StateHome.MEMORY,
-            ParkedReads.at(new WatchPace(() -> nowNanos, new TimeBudget())),
+            ParkedReads.at(
+                    new WatchPace(() -> nowNanos, new TimeBudget()), new WatchPace(() -> nowNanos, new TimeBudget())),
             new ApplyPace(() -> 0, 250_000_000, false, new LoadTrend(new ByteBudget(1), false), null));
     private final ReadSlots readSlots = new ReadSlots(1000, agent.reads()::onReadCancelled);
     private final WatchSlots watchSlots = new WatchSlots(readSlots, agent.reads()::onWatchCancelled);

@@ -11,7 +11,7 @@ import java.util.function.LongPredicate;
  */
 public final class WatchPace {
 
-    /** The longest that watches delay a command, apart from one evaluation. */
+    /** The longest that the work at one pace delays a command, apart from one evaluation. */
     private static final long SLICE_NANOS = TimeUnit.MICROSECONDS.toNanos(250);
 
     private final Clock clock;
