@@ -9,8 +9,10 @@ import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A network address: {@code host:7001}, {@code [::1]:7001}, {@code http://host:7001} or {@code https://host:7001/}.
@@ -40,6 +42,11 @@ public record Endpoint(Scheme scheme, String host, int port) {
     private static final Pattern IPV6 = Pattern.compile("([\\p{XDigit}:.]+)(%[\\w.-]+|)");
     private static final Pattern LEADING_ZEROS = Pattern.compile("\\b0+(?=\\d)");
     private static final Pattern WILDCARD = Pattern.compile("0+(?:[.:]0+)*+");
+
+    /** The groups of a host name the same few addresses. */
+    private static final AtomicReferenceArray<@Nullable Spelling> RECENT = new AtomicReferenceArray<>(61);
+
+    private record Spelling(String text, String canonical) {}
 
     /**
      * Validates host and port.
@@ -97,9 +104,17 @@ public record Endpoint(Scheme scheme, String host, int port) {
      * different. Text that is not an address is returned as it is.
      */
     public static String canonical(String text) {
-        return tryParse(text)
-                .map(address -> address.canonicalHost() + ":" + address.port)
-                .orElse(text);
+        int slot = Math.floorMod(text.hashCode(), RECENT.length());
+        Spelling known = RECENT.get(slot);
+        if (known == null || !known.text.equals(text)) {
+            Optional<String> canonical = tryParse(text).map(address -> address.canonicalHost() + ":" + address.port);
+            if (canonical.isEmpty()) {
+                return text;
+            }
+            known = new Spelling(text, canonical.get());
+            RECENT.set(slot, known);
+        }
+        return known.canonical;
     }
 
     /** Whether two texts have the same {@linkplain #canonical canonical form}. */

@@ -116,6 +116,7 @@ public record NewAddresses(boolean apply) {
 
     /** The canonical address, with {@code localhost} as 127.0.0.1. Another process can listen at that port of {@code [::1]}. */
     private static String socketOf(Member member) {
-        return Endpoint.canonical(member.address()).replaceFirst("^localhost:", "127.0.0.1:");
+        String canonical = Endpoint.canonical(member.address());
+        return canonical.startsWith("localhost:") ? "127.0.0.1" + canonical.substring("localhost".length()) : canonical;
     }
 }

@@ -146,8 +146,9 @@ final class Liveness {
         link.answersSurveys = (flags & ANSWERS_SURVEYS) != 0;
         peerOverloaded |= link.overloaded && link.live;
         for (int later = beat.remaining() / Integer.BYTES - 1; later >= 0; later--) {
-            GroupTransport group = routes.get(beat.getInt());
-            if (group != null && sequence - later > link.peerSequence) {
+            int id = beat.getInt();
+            GroupTransport group = sequence - later > link.peerSequence ? routes.get(id) : null;
+            if (group != null) {
                 group.onSignal(peer, Signal.WAKE);
             }
         }

@@ -82,6 +82,9 @@ public final class PoisonSettings {
 
     /** These settings, which also skip what the node's own log records as skipped, as far as it holds those commands (ADR 276). */
     public PoisonSettings honoring(SkippedCommands recorded, long baseIndex) {
+        if (recorded.equals(SkippedCommands.NONE)) {
+            return this;
+        }
         List<LogPosition> held =
                 recorded.all().stream().filter(skip -> skip.index() > baseIndex).toList();
         List<IndexRange> alone = new ArrayList<>(singles);

@@ -57,6 +57,9 @@ public final class RoleLog {
     }
 
     private void onMembershipChanged(Notice.MembershipChanged notice) {
+        if (!NodeLog.LOG.isInfoEnabled()) {
+            return;
+        }
         Membership membership = notice.membership();
         log.info(
                 "index={} members={} voters={} outgoing={} learners={}",

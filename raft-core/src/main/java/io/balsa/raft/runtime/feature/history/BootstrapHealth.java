@@ -9,6 +9,7 @@ import io.balsa.raft.identity.Evidence;
 import io.balsa.raft.identity.History;
 import io.balsa.raft.identity.IdentityRules;
 import io.balsa.raft.runtime.agent.NodeLog;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -102,17 +103,24 @@ public final class BootstrapHealth {
 
     /** The voters whose store this node's log does not name. */
     private List<NodeId> emptySeats() {
-        return core.membership().voters().stream()
-                .filter(voter -> core.storeOf(voter) == 0)
-                .toList();
+        List<NodeId> empty = new ArrayList<>(0);
+        for (NodeId voter : core.membership().voters()) {
+            if (core.storeOf(voter) == 0) {
+                empty.add(voter);
+            }
+        }
+        return empty;
     }
 
     /** A voter with the explicit bootstrap ignores an empty candidate, which cannot tell that from a voter that does not run. */
     private @Nullable Problem beforeFirstElection() {
+        if (selfManaged || core.missingVoters().isEmpty()) {
+            return null;
+        }
         List<NodeId> missing = core.missingVoters().stream()
                 .filter(voter -> !rules.election().holdsVoteOf(voter))
                 .toList();
-        return missing.isEmpty() || selfManaged
+        return missing.isEmpty()
                 ? null
                 : new Problem(
                         Kind.AWAITS_MEMBERS,

@@ -69,12 +69,20 @@ final class CommitPage {
     }
 
     IntStream groups() {
-        return IntStream.range(0, count()).map(slot -> bytes.getInt(RECORDS_AT + slot * RECORD_BYTES));
+        return IntStream.range(0, count()).map(this::groupAt);
+    }
+
+    private int groupAt(int slot) {
+        return bytes.getInt(RECORDS_AT + slot * RECORD_BYTES);
     }
 
     /** The group's slot, or the first free one. */
     private int slotOf(int group) {
-        return (int) groups().takeWhile(other -> other != group).count();
+        int slot = 0;
+        while (slot < count() && groupAt(slot) != group) {
+            slot++;
+        }
+        return slot;
     }
 
     CommitRecord get(int group, long storeId) {
