@@ -108,7 +108,9 @@ final class Follower extends Role {
     /** The cluster may have no leader yet, so pre-vote early. If it has one, the other voters refuse the pre-vote. */
     @Override
     void onStarted() {
-        electionDeadlineNanos = core.candidacy().expedite(electionDeadlineNanos);
+        if (!core.candidacy().queueForTurn()) {
+            electionDeadlineNanos = core.candidacy().expedite(electionDeadlineNanos);
+        }
     }
 
     /**

@@ -35,6 +35,9 @@ final class AgentPool {
     /** Distant deadlines are rounded up to this, so that the heartbeats of many groups share a pass and a frame. */
     private static final long TIMER_GRID_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
 
+    /** A deadline that moves further than this belongs to an agent that has gone to sleep, so its earlier timer would only cost a cycle. */
+    private static final long MAX_KEPT_TIMER_NANOS = TimeUnit.SECONDS.toNanos(20);
+
     private final String name;
     private final Clock clock;
     private final long originNanos;
@@ -216,7 +219,7 @@ final class AgentPool {
         }
     }
 
-    /** Keeps an earlier timer, so a deadline that is postponed all the time costs nothing. */
+    /** Keeps a somewhat earlier timer, so a deadline that is postponed all the time costs nothing. */
     void setTimer(PooledAgent agent, long delayNanos) {
         if (delayNanos > Long.MAX_VALUE / 2) {
             return;
@@ -225,7 +228,7 @@ final class AgentPool {
         if (delayNanos >= 8 * TIMER_GRID_NANOS) {
             due += Math.floorMod(-due, TIMER_GRID_NANOS);
         }
-        if (due >= agent.timerNanos) {
+        if (due >= agent.timerNanos && due - agent.timerNanos < MAX_KEPT_TIMER_NANOS) {
             return;
         }
         boolean first;

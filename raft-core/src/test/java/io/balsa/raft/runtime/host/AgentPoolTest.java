@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -45,6 +46,29 @@ final class AgentPoolTest {
         });
 
         assertThat(wokenWhileBlocked).containsExactly("apply-2");
+    }
+
+    @Test
+    @DisplayName("an agent that goes to sleep gets no cycle from its earlier timer")
+    void sleepingAgent() {
+        long day = TimeUnit.DAYS.toNanos(1);
+        AtomicLong delay = new AtomicLong(100);
+        AtomicLong cycles = new AtomicLong();
+        PooledAgent agent = add(cycles::incrementAndGet, delay::get);
+        agent.wake();
+        runUntilIdle();
+        delay.set(day);
+        agent.wake();
+        runUntilIdle();
+
+        now.addAndGet(day / 2);
+        pool.workers().get(0).doWork();
+        long whileAsleep = cycles.get();
+        now.addAndGet(day);
+        pool.workers().get(0).doWork();
+
+        assertThat(whileAsleep).isEqualTo(2);
+        assertThat(cycles).hasValue(3);
     }
 
     @Test
@@ -161,6 +185,10 @@ final class AgentPoolTest {
 
     /** An agent that runs the action in every cycle. */
     private PooledAgent add(Runnable action) {
+        return add(action, () -> Long.MAX_VALUE);
+    }
+
+    private PooledAgent add(Runnable action, LongSupplier nanosToDeadline) {
         AbstractAgent agent = new AbstractAgent("step") {
             @Override
             protected int runCycle() {
@@ -175,7 +203,7 @@ final class AgentPoolTest {
 
             @Override
             public long nanosToDeadline() {
-                return Long.MAX_VALUE;
+                return nanosToDeadline.getAsLong();
             }
         };
         return pool.add(agent, FAIL);
