@@ -161,6 +161,9 @@ public interface Hosting {
     /** Queues the replica for a turn, or ends its wait or turn. */
     void wantsElection(boolean wanted);
 
+    /** Reports that the replica, which wanted a turn, has voted for this peer in the group's first term. */
+    void onFirstVote(NodeId peer);
+
     /** Runs {@code send} on any thread, once the limit on snapshot transfers allows the chunk. It must not block. */
     void whenMaySend(Load.Chunk chunk, Runnable send);
 

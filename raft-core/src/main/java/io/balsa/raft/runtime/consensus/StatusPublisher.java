@@ -77,6 +77,11 @@ public final class StatusPublisher {
                 diskFull);
     }
 
+    /** The status with the current role, term, leader and membership. Its commit, applied and last indexes may be old. */
+    public RaftStatus latest() {
+        return published.status;
+    }
+
     /**
      * Reads a consistent status. The indexes are read from the lowest to the highest, and again if a new status was
      * published meanwhile.

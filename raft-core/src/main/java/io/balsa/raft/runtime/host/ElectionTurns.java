@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.agent.Clock;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -18,6 +19,8 @@ import java.util.Set;
  * <p>New groups come last, and get only a share of the turns. Each commits several entries after its election, and with more of them
  * under way, replies would be so late that elections are repeated. Unless a host is overloaded, a turn soon stops counting against that
  * share, because its group probably lacks a quorum.
+ *
+ * <p>While a peer keeps winning the new groups in which it is the first choice, this host campaigns in those only one at a time (ADR 289).
  */
 final class ElectionTurns {
 
@@ -51,6 +54,7 @@ final class ElectionTurns {
     private final Line established = new Line();
     private final Line created = new Line();
     private final Set<HostedGroup> retries = new LinkedHashSet<>();
+    private final Map<NodeId, Long> activePeers = new HashMap<>(); // when each last won a new group as its first choice
     private boolean started;
     private boolean retryNext;
     private int retrying; // how many of the groups that hold a turn have missed an earlier turn
@@ -94,9 +98,14 @@ final class ElectionTurns {
             newTurns.remove(group);
             retrying -= group.missedTurn ? 1 : 0;
             group.missedTurn = false;
-            group.setTurn(false);
+            group.onTurnReleased();
             grant();
         }
+    }
+
+    /** Notes that this peer is winning the first election of a group in which it is the first choice. */
+    synchronized void onElectedAsFirstChoice(NodeId peer) {
+        activePeers.put(peer, clock.nanoTime());
     }
 
     /**
@@ -107,6 +116,7 @@ final class ElectionTurns {
     synchronized void tick(boolean overloaded) {
         started = true;
         long nowNanos = clock.nanoTime();
+        activePeers.values().removeIf(nanos -> nowNanos - nanos >= turnNanos);
         if (!overloaded) {
             newTurns.removeIf(
                     group -> nowNanos - turns.getOrDefault(group, nowNanos) >= turnNanos / NEW_GROUPS_SHARE / 2);
@@ -126,7 +136,7 @@ final class ElectionTurns {
 
     private void grant() {
         while (started && turns.size() < limit && waiting() > 0) {
-            boolean admitsNew = established.front().isEmpty() && newTurns.size() <= (limit - 1) / NEW_GROUPS_SHARE;
+            boolean admitsNew = established.front().isEmpty() && newTurns.size() < newGroupsLimit();
             Set<HostedGroup> first = (admitsNew ? created : established).front();
             if (first.isEmpty() && retries.isEmpty()) {
                 return;
@@ -143,6 +153,13 @@ final class ElectionTurns {
             turns.put(next, clock.nanoTime());
             next.setTurn(true);
         }
+    }
+
+    private int newGroupsLimit() {
+        Set<HostedGroup> next = created.front();
+        boolean wouldMeetRival = !next.isEmpty()
+                && activePeers.containsKey(next.iterator().next().firstChoice());
+        return wouldMeetRival ? 1 : (limit - 1) / NEW_GROUPS_SHARE + 1;
     }
 
     synchronized int waiting() {

@@ -261,7 +261,7 @@ final class GroupRegistry extends AbstractAgent {
 
     private RaftNode start(HostedGroup group, Levels levels) {
         try {
-            group.node.start(levels);
+            group.start(levels);
             groups.put(group.id, group);
             unopened.remove(group.id);
             return group.node;

@@ -68,6 +68,7 @@ public final class HostRuntime implements RaftHost {
     private final Startup startup = new Startup("host");
     private final Object lifecycle = new Object();
     private volatile NodeIdentity identity;
+    private volatile @Nullable Membership lastValid; // most new groups have the members of the previous one
     private boolean closed;
 
     /** A host that does nothing before {@link #start}. */
@@ -305,10 +306,14 @@ public final class HostRuntime implements RaftHost {
                     + group);
         }
         initial.members().values().forEach(member -> checkAddress(member.address()));
-        List<String> problems = loader.call(() -> NewAddresses.of(parts.transport()))
-                .problems(initial.members().values());
-        if (bootstraps && !problems.isEmpty() && !groups().contains(group)) {
-            throw new IllegalArgumentException(String.join("; ", problems));
+        if (bootstraps && !initial.equals(lastValid)) {
+            List<String> problems = loader.call(() -> NewAddresses.of(parts.transport()))
+                    .problems(initial.members().values());
+            if (problems.isEmpty()) {
+                lastValid = initial;
+            } else if (!groups().contains(group)) {
+                throw new IllegalArgumentException(String.join("; ", problems));
+            }
         }
         return groups.add(group, initial, levels);
     }
@@ -406,24 +411,28 @@ public final class HostRuntime implements RaftHost {
 
     @Override
     public HostStatus status() {
-        List<HostedGroup> all = List.copyOf(groups.opened());
-        List<HostedGroup> running = all.stream().filter(HostedGroup::isRunning).toList();
+        int stored = 0;
+        int running = 0;
         int leaders = 0;
         int quiescent = 0;
         int leaderless = 0;
-        for (HostedGroup group : running) {
-            RaftStatus status = group.node.status();
-            leaders += status.isLeader() ? 1 : 0;
-            quiescent += group.isQuiescent() ? 1 : 0;
-            leaderless += status.leader().isEmpty() && !group.node.isObsolete() ? 1 : 0;
+        for (HostedGroup group : groups.opened()) {
+            stored++;
+            if (group.isRunning()) {
+                RaftStatus status = group.latestStatus();
+                running++;
+                leaders += status.isLeader() ? 1 : 0;
+                quiescent += group.isQuiescent() ? 1 : 0;
+                leaderless += status.leader().isEmpty() && !group.isObsolete() ? 1 : 0;
+            }
         }
-        int stored = all.size() + groups.unopened().size();
+        stored += groups.unopened().size();
         return new HostStatus(
                 stored,
                 leaders,
                 quiescent,
                 leaderless,
-                stored - running.size(),
+                stored - running,
                 shared.elections().waiting(),
                 shared.totals().applied().sum(),
                 shared.budgets().pending().used(),

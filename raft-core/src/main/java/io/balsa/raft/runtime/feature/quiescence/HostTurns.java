@@ -46,6 +46,9 @@ public final class HostTurns implements Duty {
     private void pollElectionTurn() {
         boolean wants = !obsolete.getAsBoolean()
                 && (core.awaitsElectionTurn() || (mayCampaign && core.leader().isEmpty() && host.mayCampaign()));
+        if (wantedElection && !wants && core.currentTerm() == 1) {
+            core.votedFor().filter(voted -> !voted.equals(core.self())).ifPresent(host::onFirstVote);
+        }
         if (wants || wantedElection) {
             host.wantsElection(wants);
         }

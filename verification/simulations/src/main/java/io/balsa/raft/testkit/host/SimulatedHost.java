@@ -52,7 +52,7 @@ final class SimulatedHost extends SimulatedProcess {
     final int number;
     final Member member;
     private final Draws draws;
-    private final HostParts.Limits limits;
+    private HostParts.Limits limits;
     private final boolean scrubs;
     private final SortedMap<Integer, SimulatedReplica> replicas = new TreeMap<>();
     // by group: the id of the store that the application's data belongs to
@@ -134,6 +134,18 @@ final class SimulatedHost extends SimulatedProcess {
     }
 
     // --- lifecycle ---
+
+    /** Replaces the drawn limit, before the start. */
+    void allowElections(int count) {
+        limits = new HostParts.Limits(
+                limits.consensusThreads(),
+                limits.applyThreads(),
+                limits.snapshots(),
+                count,
+                limits.crowdedThreshold(),
+                limits.dedicatedApplyThread(),
+                limits.transfersPerPeer());
+    }
 
     void start() {
         cluster.world.log(this, () -> "starts");

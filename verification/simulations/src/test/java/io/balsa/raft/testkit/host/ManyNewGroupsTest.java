@@ -1,0 +1,55 @@
+package io.balsa.raft.testkit.host;
+
+import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.plan.Plan;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Hosts that create a stream of groups leave each first election to one of them (ADR 289). */
+final class ManyNewGroupsTest {
+
+    private static final int GROUPS = 90;
+    private static final int BATCH = 15;
+
+    private final HostCluster cluster = new HostCluster(
+            Plan.basic(1), Optional.empty(), hosts -> timeoutNanos -> new EmbeddedClient(hosts, timeoutNanos));
+    private final List<SimulatedHost> hosts = cluster.hosts.subList(0, 3);
+    private final List<RaftNode> replicas = new ArrayList<>();
+
+    @Test
+    void fewGroupsTakeASecondElectionTurn() {
+        hosts.forEach(host -> host.allowElections(256));
+        cluster.hosts.forEach(SimulatedHost::start);
+        cluster.advance(ELECTION_TIMEOUT);
+
+        for (int created = 0; created < GROUPS; created += BATCH) {
+            createBatch();
+            cluster.advance(ELECTION_TIMEOUT / 4);
+        }
+        cluster.await("G2", "all groups to elect", MAX_WAIT, this::allHaveLeaders);
+
+        assertThat(cluster.coverage.of(HostCounter.ELECTION_TURNS)).isBetween((long) GROUPS, GROUPS * 7L / 4);
+    }
+
+    private void createBatch() {
+        for (int i = 0; i < BATCH; i++) {
+            SimulatedGroup group = new SimulatedGroup(cluster, cluster.groups.size() + 1, hosts);
+            cluster.groups.add(group);
+            for (SimulatedHost host : hosts) {
+                var unused = host.runtime().create(group.id, group.voters()).thenAccept(replicas::add);
+            }
+        }
+    }
+
+    private boolean allHaveLeaders() {
+        return replicas.size() == GROUPS * hosts.size()
+                && replicas.stream().allMatch(node -> node.status().leader().isPresent());
+    }
+}
