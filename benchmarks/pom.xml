@@ -17,7 +17,7 @@
     <executable.main>io.balsa.raft.benchmarks.Benchmarks</executable.main>
     <bundled.libraries>hdrhistogram/ jackson/ jmh/ picocli/ protobuf-java/ slf4j/</bundled.libraries>
     <!-- The version of both protoc and the runtime, which must not be older than protoc.
-         docs/guides/protobuf.md shows this module's settings. -->
+         docs/guides/codecs.md shows this module's settings. -->
     <protobuf.version>4.33.0</protobuf.version>
     <!-- These are programs, not libraries, so they are not published. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>

@@ -132,7 +132,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: An initial voter has not taken part since the bootstrap; start or remove it.
-          runbook: docs/operating/old-data.md#bootstraps-of-older-releases
+          runbook: CHANGELOG.md#bootstraps-of-older-releases
       - alert: RaftCannotVote
         expr: raft:problem{kind="cannot_vote"}
         for: 5m
@@ -155,14 +155,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Log writes stay pending for more than a second; check the disk.
-          runbook: docs/reference/health.md#problems
+          runbook: docs/operating/troubleshooting.md#problems
       - alert: RaftTaskFailing
         expr: raft:problem{kind="task_failing"}
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Snapshots, certificate renewal or an event log keep failing; the node's health has the reason.
-          runbook: docs/reference/health.md#failing-tasks
+          runbook: docs/operating/troubleshooting.md#failing-tasks
       - alert: RaftHeapLow
         expr: raft:problem{kind="heap_low"}
         for: 1m
@@ -188,21 +188,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A follower is more than 10,000 entries and a minute behind.
-          runbook: docs/reference/health.md#problems
+          runbook: docs/operating/troubleshooting.md#problems
       - alert: RaftStateMachineLags
         expr: (last_over_time(raft_entries_to_apply[2m]) > 10000) > 60 * rate(raft_applied_entries_total[5m])
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: More than 10,000 committed entries, and more than a minute's work, are not applied.
-          runbook: docs/reference/health.md#problems
+          runbook: docs/operating/troubleshooting.md#problems
       - alert: RaftApplyLagHigh
         expr: last_over_time(raft_apply_lag_seconds[2m]) > 2 or last_over_time(raft_host_apply_lag_seconds[2m]) > 2
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: A state machine is more than 2 seconds behind, so reads on this node are slow or stale.
-          runbook: docs/reference/health.md#problems
+          runbook: docs/operating/troubleshooting.md#problems
       # The other reasons are failed commands, mistakes of the caller, and leadership transfers. A refusal stays in the window for 5
       # minutes, so the rule fires once refusals have gone on for more than 15.
       - alert: RaftRefuses
@@ -238,7 +238,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The node reports {{ $labels.kind }}; run balsa doctor."
-          runbook: docs/reference/health.md#problems
+          runbook: docs/operating/troubleshooting.md#problems
       - alert: RaftHostProblem
         expr: |
           raft:problem{kind!~"no_leader|stopped|contradicted|awaits_bootstrap|disk_full|disk_stalled|diverged|replicas_differ|bootstrap_incomplete|cannot_vote|task_failing|heap_low|store_corrupt|versions_differ|overloaded|command_skipped|policy_paused|policy_pending"}
@@ -247,4 +247,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A group on the host reports {{ $labels.kind }}; run balsa group list --problems."
-          runbook: docs/reference/health.md#problems
+          runbook: docs/operating/troubleshooting.md#problems

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * An immutable event at a node. {@code docs/reference/events.md} lists the types and their fields. Applications add their
+ * An immutable event at a node. {@code docs/reference/metrics.md} lists the types and their fields. Applications add their
  * own with {@link CustomEvent}.
  */
 public sealed interface RaftEvent

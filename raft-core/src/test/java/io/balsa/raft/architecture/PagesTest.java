@@ -68,8 +68,8 @@ final class PagesTest {
         String said = JOINT.matcher(sources).replaceAll("");
         Path operating = SourceFile.reactorRoot().resolve("docs/operating");
         Page general = Page.read(operating.resolve("troubleshooting.md"));
-        Page selfManaged = Page.read(operating.resolve("self-managed.md"));
-        Stream<String> diagnosis = selfManaged.prose().stream().dropWhile(line -> !line.equals("## Diagnosis"));
+        Page selfManaged = Page.read(operating.resolve("membership.md"));
+        Stream<String> diagnosis = selfManaged.prose().stream().dropWhile(line -> !line.endsWith("# Diagnosis"));
         List<String> words = Stream.concat(general.prose().stream(), diagnosis)
                 .filter(line -> line.startsWith("| `"))
                 .flatMap(line -> CODE.matcher(line.split(" \\| ", 2)[0]).results())

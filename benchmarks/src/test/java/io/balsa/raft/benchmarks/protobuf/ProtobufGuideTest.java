@@ -75,7 +75,7 @@ final class ProtobufGuideTest {
         }
 
         Stream<String> blocks = Pattern.compile("(?s)```\\w+\n(.*?)```")
-                .matcher(Files.readString(Path.of("../docs/guides/protobuf.md")))
+                .matcher(Files.readString(Path.of("../docs/guides/codecs.md")))
                 .results()
                 .map(block -> withoutSpace(block.group(1)));
 

@@ -26,7 +26,7 @@ public interface RocksCommands {
      *
      * <p>The node refuses to start with a compaction filter or FIFO compaction, which drop data. Every node must have the same
      * comparator and kind of table; no other tuning can change a result. The adapter resets a few options with a warning;
-     * {@code docs/guides/rocksdb.md} lists them.
+     * {@code docs/guides/databases.md} lists them.
      */
     default void configure(DBOptions database, ColumnFamilyOptions data) {}
 }

@@ -431,7 +431,7 @@ public final class Doctor {
                         Finding.UNREADABLE_INDEX,
                         "that server's log has the exception; if it has just got a new build, roll it back"))
                 .or(() -> ownProblem("WITNESS", Finding.WITNESS, WitnessFindings.RUNBOOK))
-                .or(() -> ownProblem("LOSSY_VALUE", Finding.LOSSY_VALUE, "see docs/reference/json.md#checks"))
+                .or(() -> ownProblem("LOSSY_VALUE", Finding.LOSSY_VALUE, "see docs/reference/state-rules.md#checks"))
                 .or(this::overload)
                 .or(() -> ownProblem(
                         "VERSIONS_DIFFER", Finding.VERSIONS_DIFFER, "once all members run one build, run 'verify'"))

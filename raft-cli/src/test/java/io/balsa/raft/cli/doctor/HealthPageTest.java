@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Command;
 
 /** Derives the page's tables from the code. A rewrite keeps each problem's explanation, which is written on the page. */
-@DisplayName("HealthPageTest: docs/reference/health.md")
+@DisplayName("HealthPageTest: docs/operating/troubleshooting.md")
 class HealthPageTest {
 
     private static final Path PAGE = Path.of("..", "docs", "reference", "health.md");

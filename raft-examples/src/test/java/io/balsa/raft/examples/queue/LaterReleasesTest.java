@@ -54,7 +54,7 @@ class LaterReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"guides/work-queue.md", "operating/application.md"})
+    @ValueSource(strings = {"../raft-examples/README.md", "operating/application.md"})
     void pageShowsCompiledCode(String page) {
         String compiled = Page.words(Page.source("main", "queue/WorkQueue.java")
                 + Page.source("main", "queue/QueueServer.java")

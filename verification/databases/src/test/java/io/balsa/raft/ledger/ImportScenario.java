@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Runs the procedure of {@code docs/guides/import.md} on the database in {@code source}, with all three nodes in this process.
+ * Runs the procedure of {@code docs/guides/databases.md} on the database in {@code source}, with all three nodes in this process.
  */
 final class ImportScenario implements AutoCloseable {
 

@@ -378,7 +378,7 @@ public final class ClientCommands {
     /** {@code kvstore batch}. */
     @Command(
             name = "batch",
-            description = "Applies several commands atomically. See docs/guides/kvstore.md for the format.")
+            description = "Applies several commands atomically. See raft-examples/README.md for the format.")
     public static final class Batch extends ClientCommand {
 
         @Parameters(index = "0", paramLabel = "FILE", description = "The commands, in JSON; - for standard input.")
