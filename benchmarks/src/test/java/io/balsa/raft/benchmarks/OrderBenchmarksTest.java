@@ -59,6 +59,19 @@ final class OrderBenchmarksTest {
         assertThat(medians(report, "restore CPU s")).hasSize(3).allMatch(seconds -> seconds > 0);
     }
 
+    @Test
+    @DisplayName("deliver every change to remote watches of keys and of rows")
+    void watches() {
+        Path json = dir.resolve("result.json");
+
+        assertThat(Benchmarks.commandLine().execute("watches", "--watches=50", "--seconds=1", "--json=" + json))
+                .isZero();
+
+        assertThat(medians(JsonMapper.shared().readTree(json), "delay p50 ms"))
+                .hasSize(2)
+                .allMatch(millis -> millis > 0);
+    }
+
     private JsonNode run(String command) {
         Path json = dir.resolve("result.json");
         List<String> arguments = new ArrayList<>(List.of((command + SMALL).split(" ", -1)));
