@@ -21,6 +21,10 @@ record Origin(String machine, String commit, String built) {
         return !commit.isEmpty();
     }
 
+    boolean sharesCodeAndMachineWith(Run run) {
+        return machine.equals(run.origin().machine) && commit.equals(run.origin().commit);
+    }
+
     /** The machine's description begins with its cores. */
     String processor() {
         int end = machine.indexOf(',');
@@ -33,7 +37,7 @@ record Origin(String machine, String commit, String built) {
 
     /** The line below a table. */
     String caption() {
-        return "*Measured at " + commitInWords() + " on " + processor() + ".*\n\n";
+        return (hasCommit() ? "*Commit `" + commit + "`, " : "*Unrecorded commits, ") + processor() + ".*\n\n";
     }
 
     private String commitInWords() {

@@ -7,49 +7,31 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The generated Markdown of the page. A section without results is absent. */
+/** The generated tables and conditions in {@code RESULTS.md}. A section without results is absent. */
 final class Sections {
 
     private static final String RATES = "Commits/s (range of rounds)";
-    private static final String LEGEND = """
-            In the plots, a bar is the median of the rounds, and a black line is their range. Where the rounds of two subjects overlap, their
-            difference is unproven. `null` is the [baseline](#method): replication without Raft.
-
-            """;
     private static final String ZONES = """
-            The emulated network has a round trip of 2 ms, and each sync takes 1 ms more. All subjects run in plaintext.
+            The emulated network has a round trip of 2 ms, and each sync takes 1 ms more.
 
             """;
     private static final String OVERLOAD = """
-            A commit is *useful* if it is acknowledged within 3 s. The `-limited` [subjects](../../benchmarks/README.md#overload) bound their queues, and
-            `balsa-remote` proposes through a client with a timeout.
+            A commit is *useful* if it is acknowledged within 3 s. The `-limited` [subjects](README.md#overload) bound their queues.
 
             """;
     private static final String PEAK = """
-            Subjects named `-tls` use mutual TLS. The other libraries' logs grow here, so compare them with the `balsa-growing` subjects, which
-            take no snapshots. By default, Balsa recycles its log's segments.
-
-            """;
-    private static final String TLS = """
-            Both subjects have Balsa's default settings, and `balsa-tls` adds mutual TLS between the nodes.
+            Subjects named `-tls` use mutual TLS. The other libraries' logs grow here, so `balsa-growing` takes no snapshots either.
 
             """;
     private static final String READS = """
-            One thread reads in the leader's process, in plaintext and without writes. The query is trivial, so these rates show only the cost of the
-            protocol. A linearizable read waits for a round of heartbeats, and a lease read does not. SOFAJRaft is
-            [tuned for this load](../../benchmarks/README.md#peers).
-
-            """;
-    private static final String REMOTE = """
-            `remote` proposes through a `RaftClient` in a process of its own, and `in-process` proposes in the leader's process.
+            One thread in the leader's process runs a trivial query, without writes. SOFAJRaft is [tuned for this load](README.md#peers).
 
             """;
     private static final String GROUPS = """
-            `groups` spreads the commands over that many groups on three hosts, and `host` sends them all to one group. Where only some groups
-            are busy, the others are idle and have logs.
+            `groups` spreads the commands over the busy groups of three hosts, and `host` sends them all to one group.
             """;
     private static final String GROUPS_PEER = """
-            SOFAJRaft ran after the others, not in turns with them, and with at most 100 groups. Its logs grow, while Balsa recycles its log.
+            SOFAJRaft ran after the others, not in turns. Its logs grow, while Balsa recycles its log.
             """;
 
     private final Results results;
@@ -63,26 +45,34 @@ final class Sections {
     }
 
     private String text() {
-        return "## Results\n\n" + Summary.of(results) + LEGEND
+        return origin()
                 + plot("Latency across zones", ZONES, Chart.ZONES, Sections::latencies)
                 + plot("Useful work under overload", OVERLOAD, Chart.OVERLOAD, run -> "")
-                + plot("Peak rate", PEAK, Chart.PEAK, run -> rates(run) + stillCompiling(run))
-                + section("The cost of TLS", results.named(Run.TLS_COST), run -> TLS + rates(run) + stillCompiling(run))
+                + section("Peak rate", results.plottedIn(Chart.PEAK), run -> PEAK + rates(run) + stillCompiling(run))
+                + section("The cost of TLS", results.named(Run.TLS_COST), run -> rates(run) + stillCompiling(run))
                 + service()
                 + section("Reads", results.of(Scenario.READS), Sections::reads)
-                + section("Remote client", results.named(Run.REMOTE), run -> REMOTE + rates(run))
+                + section("Remote client", results.named(Run.REMOTE), Sections::rates)
                 + section("Many groups", results.named(Run.GROUPS), Sections::groups)
                 + largeCommands()
                 + section(
                         "Large commands beside other libraries",
                         results.named(Run.LARGE_WITH_PEERS),
                         Sections::bandwidths)
-                + recovery()
+                + idleGroups()
                 + conditions();
     }
 
+    private String origin() {
+        return results.haveOneOrigin()
+                ? "All results down to the conditions come from "
+                        + results.origins().get(0).inWords() + ".\n\n"
+                : "The sections come from [different runs](#conditions). **Compare figures only within one section.**\n\n";
+    }
+
     private String plot(String title, String introduction, Chart chart, Function<Run, String> table) {
-        return section(title, results.plottedIn(chart), run -> introduction + chart.markdown("") + table.apply(run));
+        String image = chart.markdown("../" + PageCommand.DOCS);
+        return section(title, results.plottedIn(chart), run -> introduction + image + table.apply(run));
     }
 
     private String section(String title, Optional<Run> source, Function<Run, String> text) {
@@ -183,15 +173,13 @@ final class Sections {
         return Table.significant(row.payloadMib()) + " MiB";
     }
 
-    private String recovery() {
-        String lines = lines(Scenario.FAILOVER, "first commit ms", row -> "Failover after " + row.signal() + ", in ms")
-                + lines(Scenario.GROUP_CREATION, "all have leaders ms", row -> "Creating " + untilLed(row))
+    private String idleGroups() {
+        String lines = lines(Scenario.GROUP_CREATION, "all have leaders ms", row -> "Creating " + untilLed(row))
                 + lines(Scenario.HOST_STARTUP, "all have leaders ms", row -> "Restarting " + untilLed(row))
                 + lines(Scenario.IDLE_HOSTS, "heap KiB/replica", row -> "Heap per group " + idle(row) + ", in KiB");
         return section(
-                "Recovery and idle groups",
+                "Idle groups",
                 measurements(lines),
-                Scenario.FAILOVER,
                 Scenario.GROUP_CREATION,
                 Scenario.HOST_STARTUP,
                 Scenario.IDLE_HOSTS);
@@ -247,6 +235,6 @@ final class Sections {
     }
 
     private static String heading(String title) {
-        return "### " + title + "\n\n";
+        return "## " + title + "\n\n";
     }
 }

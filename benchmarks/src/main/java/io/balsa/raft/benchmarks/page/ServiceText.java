@@ -11,9 +11,8 @@ final class ServiceText {
 
     private static final String SUBJECT = "table";
     private static final String INTRODUCTION = """
-            The [`service` benchmark](../../benchmarks/README.md#typed-service) runs an order service with JSON commands and a
-            [table](../guides/tables.md), in plaintext. A row is about 150 bytes of JSON. The raw commands have the size of the typed ones and run in the
-            same processes, but bypass the codec and the table.
+            The [order service](README.md#typed-service) keeps JSON rows of about 150 bytes in a table. Raw commands have the same size, but bypass
+            the codec and the table.
 
             """;
 
@@ -76,22 +75,12 @@ final class ServiceText {
                 : Optional.of("Of the rate of raw bytes, typed JSON writes reach " + Table.list(shares) + ".");
     }
 
-    /** The README's figure, at every size of the table. */
+    /** The README's figure, which names the size of the smallest table. */
     static Optional<String> headline(Run run) {
-        List<Run.Row> sizes = typedWrites(run);
-        return sizes.stream()
+        return typedWrites(run).stream()
                 .findFirst()
-                .map(smallest -> "**" + Table.rate(smallest)
-                        + " writes a second in the tutorial's service**, with JSON commands, "
-                        + rows(smallest) + " and " + smallest.loadInWords() + ", in plaintext."
-                        + rawBytes(run, smallest)
-                                .map(raw -> " Raw bytes reach " + Table.rate(raw) + " in the same processes.")
-                                .orElse("")
-                        + sizes.stream()
-                                .skip(1)
-                                .map(larger ->
-                                        " With " + rows(larger) + ", the service commits " + Table.rate(larger) + ".")
-                                .collect(Collectors.joining()));
+                .map(own -> "**" + Table.rate(own) + " JSON writes a second** in the tutorial's service, with "
+                        + rows(own) + ", in plaintext.");
     }
 
     private static List<Run.Row> typedWrites(Run run) {

@@ -4,18 +4,24 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The page's opening list. Each item is given one run, so it cannot compare figures across runs. */
+/**
+ * The performance page's summary, which repeats no figure of the {@linkplain Sections tables}. Each item is given one run, so it cannot
+ * compare figures across runs.
+ */
 final class Summary {
+
+    private static final String LEGEND = """
+            A bar is the median of the rounds, a black line is their range, and `null` is the [baseline](#method).
+
+            """;
 
     private Summary() {}
 
     static String of(Results results) {
         Optional<Run> peak = results.plottedIn(Chart.PEAK);
-        return origin(results)
-                + item("Latency across zones", results.plottedIn(Chart.ZONES).flatMap(Summary::zones))
+        return item("Latency across zones", results.plottedIn(Chart.ZONES).flatMap(Summary::zones))
                 + item("Overload", results.plottedIn(Chart.OVERLOAD).flatMap(Summary::overload))
                 + item("Peak rate", peak.flatMap(Summary::peak))
                 + item("TLS", results.named(Run.TLS_COST).flatMap(Summary::tls))
@@ -26,14 +32,9 @@ final class Summary {
                 + item("Remote clients", results.named(Run.REMOTE).flatMap(Summary::remote))
                 + item("Many groups", results.named(Run.GROUPS).flatMap(Summary::groups))
                 + item("Failover", results.of(Scenario.FAILOVER).flatMap(Summary::failover))
-                + "\n";
-    }
-
-    private static String origin(Results results) {
-        return results.haveOneOrigin()
-                ? "All results on this page come from "
-                        + results.origins().get(0).inWords() + ".\n\n"
-                : "The sections come from [different runs](#conditions), and each names its commit and processor. **Compare figures only within one section.**\n\n";
+                + "\n"
+                + Chart.PEAK.markdown("")
+                + LEGEND;
     }
 
     private static String item(String title, Optional<String> text) {
@@ -41,15 +42,12 @@ final class Summary {
     }
 
     private static Optional<String> zones(Run run) {
-        return run.heaviest("balsa", "rate").map(own -> {
-            String peer = run.peers(own)
-                    .min(Comparator.comparingDouble(row -> row.value(Run.P50)))
-                    .map(row -> " The fastest other library, " + Table.code(row.subject()) + ", has a median of "
-                            + Table.millis(row, Run.P50) + " ms" + Table.overlap(own, row) + ".")
-                    .orElse("");
-            return "At " + own.loadInWords() + ", Balsa's median commit takes " + Table.millis(own, Run.P50)
-                    + " ms, and its p99 is " + Table.millis(own, Run.P99) + " ms." + peer;
-        });
+        return run.heaviest("balsa", "rate")
+                .flatMap(own -> run.peers(own)
+                        .min(Comparator.comparingDouble(row -> row.value(Run.P50)))
+                        .map(peer -> "At " + own.loadInWords() + ", Balsa's median commit takes "
+                                + Run.whole(100 * own.value(Run.P50) / peer.value(Run.P50))
+                                + "% of the time of the fastest other library" + Table.overlap(own, peer) + "."));
     }
 
     private static Optional<String> overload(Run run) {
@@ -68,15 +66,7 @@ final class Summary {
     }
 
     private static Optional<String> peak(Run run) {
-        String subject = comparedWithPeers(run);
-        return run.heaviest(subject, "concurrency").map(own -> {
-            List<String> leads = run.rowsOf(subject)
-                    .flatMap(row -> run.fastestPeer(row).map(peer -> rateRatio(row, peer)).stream())
-                    .toList();
-            return "With " + (own.usesTls() ? "mutual TLS and " : "") + "a growing log, Balsa commits "
-                    + Table.rate(own) + " commands a second at " + own.loadInWords() + "."
-                    + (leads.isEmpty() ? "" : " The ratio to the fastest other library is " + Table.list(leads) + ".");
-        });
+        return ratios("The ratio to the fastest other library", run.rowsOf(comparedWithPeers(run)), run::fastestPeer);
     }
 
     private static Optional<String> tls(Run run) {
@@ -117,17 +107,16 @@ final class Summary {
                 .toList();
         return run.only(row -> !row.hasIdleGroups())
                 .heaviest("groups", "groups")
-                .map(own -> "Together, " + Run.whole(own.value("groups")) + " active groups commit " + Table.rate(own)
-                        + " commands a second, " + share(run, own) + " of the rate of one group."
+                .map(own -> "Together, " + Run.whole(own.value("groups")) + " active groups reach "
+                        + share(run, own) + " of the rate of one group."
                         + (leads.isEmpty() ? "" : " The ratio to SOFAJRaft is " + Table.list(leads) + "."));
     }
 
     private static Optional<String> failover(Run run) {
-        String sentences = run.rows().stream()
-                .map(row -> "Commits resume " + Table.significant(row.value("first commit ms"))
-                        + " ms after the leader gets " + row.signal() + ".")
-                .collect(Collectors.joining(" "));
-        return sentences.isEmpty() ? Optional.empty() : Optional.of(sentences);
+        List<String> times = run.rows().stream()
+                .map(row -> Table.withRange(row, "first commit ms") + " ms after " + row.signal())
+                .toList();
+        return times.isEmpty() ? Optional.empty() : Optional.of("Commits resume " + Table.list(times) + ".");
     }
 
     private static String share(Run run, Run.Row row) {

@@ -29,6 +29,8 @@ import tools.jackson.databind.json.JsonMapper;
 @DisplayName("PageTest: The performance page")
 final class PageTest {
 
+    private static final List<String> PAGES = List.of(PageCommand.PAGE, PageCommand.TABLES, PageCommand.README);
+
     private static final String MEDIANS = """
             {"command": "cluster", "machine": "2 cores", "work": "5 rounds", "sync delay": "0 us", "ratiosTo": "null", "medians": [
               {"subject": "null", "load": "async", "concurrency": 1024, "commits/s": 200000, "p50 us": 900, "p99 us": 2000},
@@ -71,6 +73,8 @@ final class PageTest {
             """;
 
     @TempDir
+    private Path root;
+
     private Path docs;
 
     private static String rounds(String subject, int concurrency, int... rates) {
@@ -81,23 +85,23 @@ final class PageTest {
     }
 
     @BeforeEach
-    void writePage() throws IOException {
-        Files.writeString(
-                docs.resolve("performance.md"),
-                "above\n" + PageCommand.BEGIN + "\nstale\n" + PageCommand.END + "\nbelow\n");
+    void writePages() throws IOException {
+        docs = root.resolve(PageCommand.DOCS);
+        for (String page : PAGES) {
+            Files.createDirectories(root.resolve(page).getParent());
+            Files.writeString(
+                    root.resolve(page), "above\n" + PageCommand.BEGIN + "\nstale\n" + PageCommand.END + "\nbelow\n");
+        }
     }
 
     @Test
     @DisplayName("shows the committed results, and no others")
     void committed() throws IOException {
-        Path real = Path.of("..", "docs", "reference");
+        Path real = Path.of("..");
 
-        if (Files.exists(real.resolve("performance.json"))) {
-            assertCurrent(real);
-            assertThat(PageCommand.generate(real, List.of())).containsKey(Path.of("..", "README.md"));
-        } else {
-            assertThat(Files.readString(real.resolve("performance.md"))).doesNotContain(PageCommand.BEGIN);
-        }
+        assertCurrent(real);
+        assertThat(PageCommand.generate(real, List.of()).keySet())
+                .containsAll(PAGES.stream().map(real::resolve).toList());
     }
 
     @Test
@@ -118,15 +122,19 @@ final class PageTest {
         Path groups = Files.writeString(docs.resolve("groups.json"), GROUPS);
 
         int exitCode = new CommandLine(new PageCommand())
-                .execute("--docs", docs.toString(), result.toString(), groups.toString());
+                .execute("--root", root.toString(), result.toString(), groups.toString());
 
         assertThat(exitCode).isZero();
-        assertThat(Files.readString(docs.resolve("performance.md")))
+        assertThat(read(PageCommand.PAGE))
+                .startsWith("above\n")
+                .endsWith("\nbelow\n")
+                .contains("fastest other library is 3.00 at 1,024 outstanding.", "(performance.svg)")
+                .doesNotContain("stale", "90,000", "|");
+        assertThat(read(PageCommand.TABLES))
                 .startsWith("above\n")
                 .endsWith("\nbelow\n")
                 .containsSubsequence(
-                        "fastest other library is 3.00 at 1,024 outstanding.",
-                        "### Peak rate",
+                        "## Peak rate",
                         "| Commits/s (range of rounds) | 1,024 outstanding | 1 outstanding |",
                         "| `balsa` | 123,000 (100,000–300,000) | 1,000 (900–1,100; failed tries: 1) |",
                         "| Creating 3,000 groups until all have leaders, in ms | 9,500 (one round) |",
@@ -136,7 +144,7 @@ final class PageTest {
                 .as("the baseline's median is a quarter of its fastest round, which ends the scale")
                 .contains("d='M150 80H211'", "d='M165 80H395'");
         assertThat(stored("groups failover").rows().get(0).highest()).isEqualTo(1300);
-        assertCurrent(docs);
+        assertCurrent(root);
     }
 
     @ParameterizedTest(name = "{2}")
@@ -152,7 +160,7 @@ final class PageTest {
     void refused(String from, String to, String message) throws IOException {
         Path result = Files.writeString(docs.resolve("run.json"), RESULT.replace(from, to));
 
-        assertThatThrownBy(() -> PageCommand.generate(docs, List.of(result)))
+        assertThatThrownBy(() -> PageCommand.generate(root, List.of(result)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);
     }
@@ -174,11 +182,11 @@ final class PageTest {
 
         int exitCode = new CommandLine(new PageCommand())
                 .setErr(new PrintWriter(errors))
-                .execute("--docs", docs.toString(), result.toString(), groups.toString());
+                .execute("--root", root.toString(), result.toString(), groups.toString());
 
         assertThat(exitCode).isEqualTo(1);
         assertThat(errors.toString()).contains("Nothing was written", message);
-        assertThat(docs.resolve("performance.md")).content().contains("stale");
+        assertThat(PAGES).allSatisfy(page -> assertThat(read(page)).contains("stale"));
         assertThat(docs.resolve("performance.json")).doesNotExist();
         assertThat(docs.resolve("performance.svg")).doesNotExist();
     }
@@ -189,9 +197,9 @@ final class PageTest {
         Path result = Files.writeString(
                 docs.resolve("run.json"), RESULT.replaceAll("(50000|800000),", "$1, \"disturbed\": 1,"));
 
-        Map<Path, String> files = PageCommand.generate(docs, List.of(result));
+        Map<Path, String> files = PageCommand.generate(root, List.of(result));
 
-        assertThat(files.get(docs.resolve("performance.md"))).contains("(190,000–210,000; disturbed: 2)");
+        assertThat(files.get(root.resolve(PageCommand.TABLES))).contains("(190,000–210,000; disturbed: 2)");
     }
 
     @Test
@@ -206,15 +214,15 @@ final class PageTest {
 
         int exitCode = new CommandLine(new PageCommand())
                 .setErr(new PrintWriter(new StringWriter()))
-                .execute("--partial", "--docs", docs.toString(), result.toString(), groups.toString());
+                .execute("--partial", "--root", root.toString(), result.toString(), groups.toString());
 
         assertThat(exitCode).isZero();
-        assertThat(Files.readString(docs.resolve("performance.md")))
+        assertThat(markdown())
                 .contains("| `balsa` | 123,000 ", "Omitted: ratis: it failed", "Omitted: null (async, 1): ")
                 .doesNotContain("| 1 outstanding |", "`ratis`", "fastest other library");
         assertThat(stored("groups failover").rows()).isEmpty();
         assertThat(stored("groups failover").omitted().get(0)).startsWith("groups (groups 3,000, signal KILL): ");
-        assertCurrent(docs);
+        assertCurrent(root);
     }
 
     @Test
@@ -232,7 +240,7 @@ final class PageTest {
         assertThat(stored("overload slow-leader").rows())
                 .extracting(row -> row.value(Run.USEFUL))
                 .containsExactly(49.0, 20.0);
-        assertCurrent(docs);
+        assertCurrent(root);
     }
 
     @Test
@@ -255,7 +263,7 @@ final class PageTest {
         assertThat(markdown())
                 .contains("| `balsa-tls` | 123,000 ", "| `null` | 781 (195–3,130) | 125 (119–131) |")
                 .doesNotContain("177,000");
-        assertCurrent(docs);
+        assertCurrent(root);
     }
 
     @Test
@@ -283,7 +291,7 @@ final class PageTest {
 
         assertThat(stored("cold-start").rows().get(0).value(RateCurve.point(30)))
                 .isEqualTo(4000);
-        assertCurrent(docs);
+        assertCurrent(root);
     }
 
     @Test
@@ -301,7 +309,7 @@ final class PageTest {
 
         assertThat(markdown()).containsSubsequence("When 1,000 commands/s", "completes 0 a", Chart.OVERLOAD.file());
         assertThat(docs.resolve(Chart.OVERLOAD.file())).content().contains("d='M150 80H150'", "d='M475 80H720'");
-        assertCurrent(docs);
+        assertCurrent(root);
         assertThat(page(file(RESULT))).isZero();
         assertThat(docs.resolve(Chart.OVERLOAD.file())).doesNotExist();
     }
@@ -319,9 +327,25 @@ final class PageTest {
         assertThat(page("--add", file(zones))).isZero();
 
         assertThat(markdown())
-                .containsSubsequence("### Latency across zones", "| `balsa` | 1.23 / 9 | 1 / 2 |", "### Peak rate");
+                .containsSubsequence(
+                        "## Latency across zones",
+                        "| `balsa` | 1.23 / 9 | 1 / 2 |",
+                        "## Peak rate");
         assertThat(docs.resolve(Chart.ZONES.file())).content().containsSubsequence("off the scale", ">500<");
-        assertCurrent(docs);
+        assertCurrent(root);
+    }
+
+    @Test
+    @DisplayName("compares the latency across zones with the fastest other library's")
+    void zonesRatio() throws IOException {
+        String zones = RESULT.replace("\"work\"", "\"network\": \"zones\", \"work\"")
+                .replace("async", "poisson")
+                .replace("concurrency", "rate")
+                .replace("\"CPU calibration ms\"", "\"p50 us\": 900, \"CPU calibration ms\"");
+
+        assertThat(page(file(RESULT), file(zones))).isZero();
+
+        assertThat(read(PageCommand.PAGE)).contains("At 1,024 commands/s, Balsa's median commit takes 46% of the time");
     }
 
     @Test
@@ -331,9 +355,9 @@ final class PageTest {
                 .isZero();
 
         assertThat(markdown())
-                .contains("All results on this page come from commit `abc123` (built today), on 2 cores.")
+                .contains("All results down to the conditions come from commit `abc123` (built today), on 2 cores.")
                 .doesNotContain("different runs");
-        assertCurrent(docs);
+        assertCurrent(root);
     }
 
     @ParameterizedTest(name = "{1}")
@@ -363,9 +387,9 @@ final class PageTest {
                 .containsSubsequence(
                         "in plaintext is 1.00 at 1 outstanding (the rounds overlap) and 0.73 at 64 outstanding.",
                         "| `balsa-growing-tls` | 90,000 ",
-                        "### The cost of TLS",
+                        "## The cost of TLS",
                         "| `balsa-tls` | 2,000 (2,000–2,000) | 73,000 ");
-        assertCurrent(docs);
+        assertCurrent(root);
     }
 
     @Test
@@ -393,7 +417,7 @@ final class PageTest {
                         "For linearizable reads, the ratio to SOFAJRaft is 1.50 at 64 outstanding.",
                         "For lease reads, the ratio to SOFAJRaft is 0.50 at 64 outstanding.",
                         "| lease, 64 outstanding | 400 (400–400) | 800 (800–800) |");
-        assertCurrent(docs);
+        assertCurrent(root);
     }
 
     @ParameterizedTest(name = "{1}")
@@ -409,7 +433,7 @@ final class PageTest {
                         "| typed linearizable reads at the leader |  | 900 (900–900) |",
                         "7 failed requests and 2 elections",
                         outcome);
-        assertCurrent(docs);
+        assertCurrent(root);
     }
 
     @Test
@@ -421,7 +445,7 @@ final class PageTest {
 
         assertThat(markdown())
                 .containsSubsequence(
-                        "### Peak rate", "commit `abc123` on 2 cores.", "### Recovery", "commit `def456` on 4 cores.");
+                        "## Peak rate", "Commit `abc123`, 2 cores.", "## Idle groups", "Commit `def456`, 4 cores.");
     }
 
     @Test
@@ -431,13 +455,13 @@ final class PageTest {
 
         assertThat(markdown())
                 .containsSubsequence(
-                        "1,000 active groups commit 40,000 commands a second, 10% of the rate of one group.",
+                        "1,000 active groups reach 10% of the rate of one group.",
                         "The ratio to SOFAJRaft is 20.00 at 100 groups, 1,024 outstanding.",
                         "| 100 groups, 1,024 outstanding | 200,000 (200,000–200,000) | 400,000 (400,000–400,000) | 10,000 ",
                         "| 1,000 groups, 1,024 outstanding | 40,000 ",
                         "| 16 busy of 1,000 groups, 1,024 outstanding | 150,000 ")
                 .contains("Its logs grow");
-        assertCurrent(docs);
+        assertCurrent(root);
     }
 
     @Test
@@ -457,40 +481,44 @@ final class PageTest {
                         "| Commands of 1 MiB, 1 outstanding, in MiB/s | 90 (90–90) |",
                         "| Commands of 64 MiB, 1 outstanding, in MiB/s | 128 (128–128) |",
                         "| One command of 128 MiB until all nodes have applied it, in s | 1.5 (1.5–1.5) |");
-        assertCurrent(docs);
+        assertCurrent(root);
     }
 
     @Test
     @DisplayName("puts its main figures into the README, and says if a comparison is undecided")
     void readme() throws IOException {
-        Path reference = Files.createDirectories(docs.resolve(Readme.DOCS));
-        Files.copy(docs.resolve("performance.md"), reference.resolve("performance.md"));
-        Path readme = Files.copy(docs.resolve("performance.md"), docs.resolve("README.md"));
+        assertThat(page(file(RESULT.replace(": 30000,", ": 90000,")), serviceFile(500), failoverFile(Map.of())))
+                .isZero();
 
-        int exitCode = new CommandLine(new PageCommand())
-                .execute(
-                        "--docs",
-                        reference.toString(),
-                        file(RESULT.replace(": 30000,", ": 90000,")),
-                        manyGroupsFile(),
-                        serviceFile(500));
-
-        assertThat(exitCode).isZero();
-        assertThat(Files.readString(readme))
+        assertThat(read(PageCommand.README))
                 .containsSubsequence(
                         "above\n",
-                        "**90,000 commits a second** in one group, with 1,024 outstanding",
+                        "share 2 cores",
+                        "**90,000 commits a second** of 256 bytes, with 1,024 outstanding.",
                         "Apache Ratis, commits 90,000 (the rounds overlap).",
-                        "**200 writes a second in the tutorial's service**",
-                        "Raw bytes reach 800 in the same processes.",
-                        "With 500 rows, the service commits 150. This run used 4 cores.",
-                        "**200,000 commits a second** with 100 groups",
-                        "SOFAJRaft, whose logs grow, commits 10,000.",
-                        "With 1,000 groups, 1,024 outstanding, Balsa commits 40,000.",
-                        "(docs/reference/performance.svg)",
+                        "**200 JSON writes a second** in the tutorial's service, with 10 rows",
+                        "**80 ms for failover** after `kill -9`, and 1,200 ms if",
                         "\nbelow\n")
-                .doesNotContain("stale", "zones", "failover", "used 2 cores");
-        assertCurrent(reference);
+                .doesNotContain("stale");
+        assertCurrent(root);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @DisplayName("keeps a figure from another machine or commit out of the README")
+    @CsvSource({"machine, 4 cores", "commit, def456"})
+    void readmeHasOneOrigin(String fact, String value) throws IOException {
+        assertThat(page(file(RESULT), failoverFile(Map.of(fact, value)))).isZero();
+
+        assertThat(read(PageCommand.README)).contains("commits a second").doesNotContain("failover");
+        assertThat(read(PageCommand.PAGE)).contains("Commits resume 80 (80–80) ms after ");
+    }
+
+    private String failoverFile(Map<String, Object> facts) throws IOException {
+        Map<String, Object> failover = threeRoundsOf(List.of(
+                Map.of("subject", "balsa", "signal", "KILL", "first commit ms", 80),
+                Map.of("subject", "balsa", "signal", "STOP", "first commit ms", 1200)));
+        failover.putAll(facts);
+        return runFile("failover", failover);
     }
 
     private String serviceFile(int rowsRestored) throws IOException {
@@ -504,8 +532,7 @@ final class PageTest {
                 List.of(serviceRow(500, Map.of("slowest capture ms", 1, "failed requests", 7, "elections", 2))));
         Map<String, Object> restore =
                 threeRoundsOf(List.of(serviceRow(500, Map.of("rows restored", rowsRestored, "restore ms", 1500))));
-        return runFile(
-                "service", Map.of("machine", "4 cores", "rates", rates, "snapshots", snapshots, "restore", restore));
+        return runFile("service", Map.of("rates", rates, "snapshots", snapshots, "restore", restore));
     }
 
     private static Map<String, Object> serviceRow(int rows, Map<String, Object> values) {
@@ -556,8 +583,13 @@ final class PageTest {
         return result.replace("\"work\"", "\"commit\": \"abc123\", \"built\": \"today\", \"work\"");
     }
 
+    /** The summary, followed by the tables. */
     private String markdown() throws IOException {
-        return Files.readString(docs.resolve("performance.md"));
+        return read(PageCommand.PAGE) + read(PageCommand.TABLES);
+    }
+
+    private String read(String page) throws IOException {
+        return Files.readString(root.resolve(page));
     }
 
     private Run stored(String command) throws IOException {
@@ -573,13 +605,13 @@ final class PageTest {
 
     private int page(String... arguments) {
         return new CommandLine(new PageCommand())
-                .execute(Stream.concat(Stream.of("--docs", docs.toString()), Stream.of(arguments))
+                .execute(Stream.concat(Stream.of("--root", root.toString()), Stream.of(arguments))
                         .toArray(String[]::new));
     }
 
-    private static void assertCurrent(Path docs) throws IOException {
+    private static void assertCurrent(Path root) throws IOException {
         for (Map.Entry<Path, String> file :
-                PageCommand.generate(docs, List.of()).entrySet()) {
+                PageCommand.generate(root, List.of()).entrySet()) {
             assertThat(Files.readString(file.getKey()))
                     .as("%s; regenerate it with benchmarks.jar page", file.getKey())
                     .isEqualToNormalizingNewlines(file.getValue());
