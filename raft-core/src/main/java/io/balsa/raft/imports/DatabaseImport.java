@@ -91,6 +91,8 @@ public final class DatabaseImport {
      * Runs the import. The backup appears only when it is complete and durable. Until then the work is in a directory named like
      * the backup plus {@code -import}, which needs up to twice the database's size. After a crash, repeat the call.
      *
+     * <p>A failure or an interrupt deletes that directory.
+     *
      * @param cluster the name of the new cluster
      * @param backup a new file
      * @throws IOException if the backup exists, the database cannot be carried over whole, or the thread is interrupted

@@ -16,6 +16,23 @@ import org.rocksdb.RocksIterator;
 /**
  * Imports an existing RocksDB directory for a {@link RocksStateMachine}. It copies what an iterator sees, so the write-ahead log,
  * range deletes and merges take effect, and every block's checksum is verified.
+ *
+ * <p><b>Refused</b> are a checksum mismatch, a missing file, a lock of another process, plain or cuckoo tables, the write-prepared
+ * transactions of a {@code TransactionDB}, keys in other column families, a comparator other than that of {@link RocksCommands#configure},
+ * keys with timestamps, wide columns and a {@code TtlDB}. To find wide columns, the import may compact a private copy of the source.
+ * Meanwhile it reports no progress and cannot be cancelled. It runs no compaction filter and expires nothing.
+ *
+ * <p><b>The write-ahead log</b> may be in a separate {@code wal_dir}. If that holds no log, the source is refused, because the volume may
+ * not be mounted. A checkpoint needs no log, so create the empty file {@code 000000.log} in its directory.
+ *
+ * <p><b>A {@code TtlDB}</b> is recognized by its {@code OPTIONS} files, of which RocksDB keeps only the last two. If another tool has
+ * opened it twice as a plain database, the import accepts it, and each imported value ends with a four-byte timestamp.
+ *
+ * <p><b>Merge operators.</b> RocksDB stores only a description of the operator, which it cannot always read back. Set the source's operator
+ * in {@code configure}, such as {@code data.setMergeOperator(new StringAppendOperator(", "))}. It must match the description; RocksDB
+ * before version 7 may not have recorded the parameters, and only the name is compared then. If none is set, the import rebuilds the
+ * operator from the description. With another operator, or one that it cannot rebuild exactly, it refuses at the first merge. For an
+ * operator written in C++, let the source's program force a compaction of every level, which leaves no merges.
  */
 public final class RocksImport {
 

@@ -77,6 +77,13 @@ public interface SqliteCommands {
      * Give each connection its own {@code Function} objects, which are not thread-safe.
      * {@code auto_vacuum} takes effect in a new file, or at a migration's {@code VACUUM}. The journal mode is always WAL, the locking
      * mode normal, {@code synchronous} at least normal, the encoding UTF-8 and the page size 4096.
+     *
+     * <p>With {@code auto_vacuum = FULL}, the file shrinks at every commit. With {@code INCREMENTAL}, it shrinks when a command passes
+     * {@code PRAGMA incremental_vacuum} to {@code Statement.executeUpdate}. With any other JDBC method, that pragma ignores its page limit
+     * and frees all unused pages.
+     *
+     * <p>Do not set a progress handler. The adapter's own runs every 1,000 of SQLite's instructions, and stops abandoned and timed-out
+     * queries.
      */
     default void configure(Connection db) throws SQLException {}
 }

@@ -18,6 +18,13 @@ import java.util.Objects;
 /**
  * Imports an existing SQLite file for a {@link SqliteStateMachine}, with its schema, row ids and header fields. SQLite writes
  * even when it only reads a database with a write-ahead log, so the files are copied first and only the copy is opened.
+ *
+ * <p>The import keeps the sequences, the text encoding, {@code user_version} and {@code application_id}. After a crash of the source, it
+ * includes the committed transactions of a {@code -wal} file, and rolls back a {@code -journal} file. Another page size becomes 4 KiB, and
+ * {@code ROLLBACK} clauses in the schema become {@code ABORT}, with a warning.
+ *
+ * <p>It refuses a database that fails {@code integrity_check}, has names that begin with {@code balsa_}, or is locked by another process.
+ * An idle connection holds no lock unless it is in WAL mode, so stop the application yourself.
  */
 public final class SqliteImport {
 

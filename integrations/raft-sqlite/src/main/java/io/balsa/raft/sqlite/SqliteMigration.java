@@ -5,6 +5,15 @@ import java.sql.SQLException;
 
 /**
  * A change that needs the database to itself, such as a table rebuild or {@code VACUUM}; see {@link SqliteCommands#migrations}.
+ *
+ * <p>Dropping a table drops its indexes and triggers, so a rebuild must create them again. If views use the table, drop them first and
+ * create them again afterwards, or the rename fails.
+ *
+ * <p>To change only a default or a {@code CHECK}, a migration may instead edit {@code sqlite_schema} under {@code PRAGMA writable_schema},
+ * as SQLite's page on {@code ALTER TABLE} describes. It may read and raise {@code schema_version}, but must not store that number in a
+ * table, because it differs between nodes.
+ *
+ * <p>The copy for the leader's trial is in the {@code -balsa} directory beside the database file.
  */
 @FunctionalInterface
 public interface SqliteMigration {

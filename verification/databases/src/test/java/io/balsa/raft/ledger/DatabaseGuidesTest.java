@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the opening examples of the guides to SQLite, RocksDB and imports, and the example of slow queries. */
+/** Runs the examples of SQLite, RocksDB, slow queries and imports in the guide to databases. */
 class DatabaseGuidesTest {
 
     private static final Path THIS = Path.of("src/test/java/io/balsa/raft/ledger/DatabaseGuidesTest.java");
@@ -129,24 +129,26 @@ class DatabaseGuidesTest {
     @Test
     void slowQueriesShowCompiledCode() throws IOException {
         String source = Files.readString(THIS);
-        String section = Files.readString(Path.of("../../docs/guides/databases.md"))
-                .split("## Slow queries", 2)[1]
-                .split("\n## ", 2)[0];
 
-        assertThat(JAVA_BLOCK.matcher(section).results())
+        assertThat(JAVA_BLOCK.matcher(section("Slow queries")).results())
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(source).containsIgnoringWhitespaces(block.group(1)));
     }
 
     @ParameterizedTest
-    @CsvSource({"sqlite, 3", "rocksdb, 2", "import, 1"})
-    void guideStartsWithCompiledCode(String guide, int blocks) throws IOException {
+    @CsvSource({"SQLite, 3", "RocksDB, 2", "Importing a database, 1"})
+    void sectionShowsCompiledCode(String heading, int blocks) throws IOException {
         String source = Files.readString(THIS);
-        String page = Files.readString(Path.of("../../docs/guides", guide + ".md"));
 
-        assertThat(JAVA_BLOCK.matcher(page).results().limit(blocks))
+        assertThat(JAVA_BLOCK.matcher(section(heading)).results())
                 .hasSize(blocks)
                 .allSatisfy(block -> assertThat(source).containsIgnoringWhitespaces(block.group(1)));
+    }
+
+    private static String section(String heading) throws IOException {
+        return Files.readString(Path.of("../../docs/guides/databases.md"))
+                .split("\n## " + heading + "\n", 2)[1]
+                .split("\n## ", 2)[0];
     }
 
     @Test
