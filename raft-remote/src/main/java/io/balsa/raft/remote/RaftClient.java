@@ -43,6 +43,14 @@ import javax.net.ssl.SSLContext;
  *
  * <p>Futures complete one at a time on a thread of the client, where callbacks must not block, or on the builder's callback executor.
  * Neither kind of callback delays a coordinator that shares the client.
+ *
+ * <p>A request with wrong credentials, a wrong cluster name or an unknown group fails once every known endpoint has rejected it, or at the
+ * timeout if one is down. A group that any endpoint has shown is no longer reported as unknown. Once the client has reached its cluster, a
+ * proxy's 404 or redirect and the reply of another cluster count as an outage, and the message of the timeout names that reply (ADR 196). A
+ * 401, a 403 or a refused certificate never does. The client never follows an {@code https} endpoint to an {@code http} one.
+ *
+ * <p>The client holds back reads so that at most about 12 MiB of a group's answers are in flight. That limit does not cover answers that
+ * wait for a slow callback.
  */
 public final class RaftClient implements AutoCloseable {
 
@@ -182,7 +190,11 @@ public final class RaftClient implements AutoCloseable {
             return this;
         }
 
-        /** Uses TLS with this context; see {@link ClientTls}. Without it, {@code https} seeds use the JVM's trust store. */
+        /**
+         * Uses TLS with this context; see {@link ClientTls}. Without it, {@code https} seeds use the JVM's trust store.
+         *
+         * <p>After a renewal of the client's certificate, the context must not resume TLS sessions that used the old one.
+         */
         public Builder tls(SSLContext context) {
             tls = Optional.of(context);
             return this;
@@ -224,6 +236,9 @@ public final class RaftClient implements AutoCloseable {
          * While a group commits too slowly even for that, the wait for its commands doubles, up to a third of the
          * {@link #timeout} and 60 s. Requests in the same batch share that wait. A command above 4 MiB gets a second more for each
          * further 2 MiB, and keeps waiting after that while its node is ready.
+         *
+         * <p>The time without a result counts across requests, so the client also moves if the timeout is shorter than this. If a node is
+         * silent while another replies, the client moves after half of the timeout if that is sooner, but waits at least 750 ms.
          */
         public Builder attemptTimeout(Duration limit) {
             attemptTimeout =

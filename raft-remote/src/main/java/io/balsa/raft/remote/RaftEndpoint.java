@@ -128,7 +128,12 @@ public final class RaftEndpoint implements AutoCloseable {
         };
     }
 
-    /** Serves one request of any server, and blocks until the response is sent. After an exception, abort the connection. */
+    /**
+     * Serves one request of any server, and blocks until the response is sent. After an exception, abort the connection.
+     *
+     * <p>A watch request blocks for seconds. Before JDK 24, each waiting virtual thread occupies a carrier thread, of which the JVM has at
+     * most 256 by default, so use platform threads for that many clients.
+     */
     public void serve(Exchange exchange) throws IOException {
         if (announcer.isClosed()) {
             Response.error(410, "this endpoint is closed").sendTo(exchange);

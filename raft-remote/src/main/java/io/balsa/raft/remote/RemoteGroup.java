@@ -92,7 +92,12 @@ public final class RemoteGroup extends ContextLoader.Owner implements ServiceCha
         return Optional.of(new RemoteGroup(client, core, id, Completion.DIRECT));
     }
 
-    /** Runs a query on any node that can satisfy the policy, and retries it until the client's timeout. */
+    /**
+     * Runs a query on any node that can satisfy the policy, and retries it until the client's timeout.
+     *
+     * <p>The node stops the query about half a second after its caller times out, cancels or disconnects. If the client is partitioned, the
+     * query stops a second after the client's timeout.
+     */
     @Override
     public CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query) {
         return read(policy, 0, query);

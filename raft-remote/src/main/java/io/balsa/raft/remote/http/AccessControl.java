@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Without any grant, loopback callers have every right and other callers have none. With a grant, every caller has
  * only what it was granted. Callers on other machines must use TLS, unless {@link #allowingPlaintext} is chosen.
+ *
+ * <p>Without grants, TLS or that choice, a request's URL must name {@code localhost}, an IP address or an
+ * {@linkplain #allowingHost allowed host}. An endpoint allows the hosts of its listen address and of its advertised URL.
  */
 public final class AccessControl {
 
