@@ -54,6 +54,12 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Errors.</b> Invalid arguments throw at once. A future fails with a {@link GroupException} if the group's state forbids the
  * request, and with a {@link NodeStoppedException} if the host is not running. A failure of a state machine stops its group; one of
  * the shared log or transport stops the host.
+ *
+ * <p><b>Stopping.</b> A replica that is closed, restarted or deleted keeps leading until its leadership listeners return. With
+ * {@link RaftConfig#transferOnClose}, a closing replica then transfers its leadership, and finishes the forwarded commands. A snapshot in
+ * progress fails. If a thread is still blocked after {@link RaftConfig#closeTimeout}, pending requests fail, and {@link #restart},
+ * {@link #delete} and {@link #destroy} fail with {@code BUSY} and can be repeated. The database, and the storage of a closed host, stay
+ * open until that thread returns.
  */
 public interface RaftHost extends AutoCloseable {
 
@@ -114,6 +120,8 @@ public interface RaftHost extends AutoCloseable {
      * Deletes this host's replica and its data, provided that the group does not count on it. The replica asks its peers, so it may
      * have missed its removal, or never have been added. It waits up to three election timeouts for a removal to be committed. If it
      * is stopped or no peer replies, what it knows itself decides.
+     *
+     * <p>The host can {@link #join} the group again later.
      */
     CompletableFuture<Void> delete(int group);
 
@@ -127,6 +135,8 @@ public interface RaftHost extends AutoCloseable {
      * Transfers this host's surplus of leaderships to replicas that can take them, on hosts that are not draining. Only an election
      * priority can make it widen the spread of leaders. To balance a cluster, call it on every host until no call moves a group;
      * hosts that are called at once take turns. A group that no target took is listed as failed, even if another moved instead.
+     *
+     * <p>In the end the hosts differ by at most one leader, if placement and priorities allow it.
      */
     CompletableFuture<GroupResults> balanceLeaders();
 
@@ -259,6 +269,9 @@ public interface RaftHost extends AutoCloseable {
         /**
          * Makes a new state machine each time a group is opened. This or {@link #groups} is required. If the factory throws, or returns
          * a state machine whose state another group already uses, only that group fails.
+         *
+         * <p>Only a state machine without state may be shared. If the host does not refuse a shared one, it logs a warning and fails every
+         * snapshot that is not empty.
          */
         public Builder stateMachines(IntFunction<? extends StateMachine> factory) {
             Objects.requireNonNull(factory, "factory");
@@ -308,6 +321,8 @@ public interface RaftHost extends AutoCloseable {
         /**
          * How many snapshots above 16 MiB are written at once, and how many restored. Smaller ones have as many threads of their
          * own, and up to 32 more while slow state machines occupy those. Default 2, range 1 to 256.
+         *
+         * <p>A leader whose restore runs or waits for {@link RaftConfig#silenceThreshold} transfers its leadership.
          */
         public Builder maxSnapshots(int count) {
             maxSnapshots = count;
