@@ -156,6 +156,8 @@ public final class Coordinator implements AutoCloseable {
      * The health of this coordinator's background work. It sends nothing. The coordinator is live until it is closed, and ready while
      * every {@link Registration} is active. The problems also include a failed {@link #watch(String) watch} and a lost {@link #lease},
      * until the application has replaced it.
+     *
+     * <p>A {@link #follow} also counts as inactive if its listener has not returned within the {@linkplain Builder#timeout timeout}.
      */
     public RaftHealth health() {
         return connection.isClosed()
@@ -175,6 +177,9 @@ public final class Coordinator implements AutoCloseable {
 
     /**
      * Takes a lease, which renews itself until it is revoked or lost.
+     *
+     * <p>A cluster that is too slow to commit even the renewals in time counts as an outage. A suspended machine whose clock stands still
+     * trusts its lease for too long, so only a fencing token keeps out its writes.
      *
      * @param timeToLive how long the lease outlives its last renewal, 500 ms to 24 hours. Choose at least twice the longest pause or
      *     leader change that it should survive
