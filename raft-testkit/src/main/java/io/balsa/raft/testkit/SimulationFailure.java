@@ -49,7 +49,11 @@ public record SimulationFailure(
          * covers a state machine that modified a result after returning it, or threw on close.
          */
         EXCEPTION,
-        /** The supplier of state machines threw, or returned null or a state machine that is not new. */
+        /**
+         * The supplier of state machines threw, or returned null or a state machine that is not new.
+         *
+         * <p>A lambda that captures nothing is not new, because the JVM reuses one instance of it.
+         */
         SUPPLIER,
         /**
          * A function passed to {@link Simulation#commands}, {@link Simulation#queries} or {@link Simulation#state}
