@@ -26,6 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Posts the ids of completed jobs to a {@link Receiver} while this node leads, on one thread per term. A job leaves the outbox only after
  * its delivery, so the next leader may repeat that delivery.
+ *
+ * <p>Jobs that complete at the same log time are posted in the order of their ids.
  */
 final class Outbox implements LeadershipListener {
 

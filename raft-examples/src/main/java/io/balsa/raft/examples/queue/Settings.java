@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A server's properties file, in which {@code {id}} stands for the server's id. Values mean what {@link Properties} reads, and this class
  * names the likely mistakes (ADR 200).
+ *
+ * <p>Save the file as UTF-8. Write a Windows path without quotes, and with slashes or doubled backslashes.
  */
 final class Settings {
 

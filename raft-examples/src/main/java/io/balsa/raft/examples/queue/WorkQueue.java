@@ -30,6 +30,10 @@ import java.util.stream.Stream;
  *
  * <p>Application level 2 adds {@link Cancel}, and puts a job whose lease has ended at the front of the queue. Level 3 numbers the jobs to
  * keep their order, parks a job that has used up its attempts, and adds {@link Retry}.
+ *
+ * <p>A delayed job joins the queue when it is due. Jobs that are due at one log time are ordered by their submission, or below level 3 by
+ * their id. Jobs from before level 3 keep their places and attempts, and older clients work at every level, because the replies are the
+ * same. A parked job is unfinished: it keeps its id and counts towards the queue's capacity, and a slow worker can still complete it.
  */
 final class WorkQueue extends TimedTypedStateMachine<Change, Reply, Table, Rows> {
 

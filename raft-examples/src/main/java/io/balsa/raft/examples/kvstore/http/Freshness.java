@@ -7,6 +7,9 @@ import java.net.URI;
 /**
  * A read's consistency: {@code ?consistency=} and {@code ?minIndex=}.
  *
+ * <p>A restored cluster reuses indexes. To detect that, note the {@code historyId} in {@code /health} before the write, and send the
+ * {@link ClusterHeader} with the read. A restored cluster then replies 421.
+ *
  * @param policy linearizable, unless the client asks for a weaker policy
  * @param minIndex the index that the server must apply before it reads, or 0. A client that passes the index of its
  *     last write reads its own writes on any server.

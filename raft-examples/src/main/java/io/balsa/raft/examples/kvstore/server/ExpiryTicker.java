@@ -11,7 +11,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Proposes a tick on the leader when a key is due to expire, so that keys also expire while no client writes. */
+/**
+ * Proposes a tick on the leader when a key is due to expire, so that keys also expire while no client writes.
+ *
+ * <p>It checks every 50 ms. Expired keys are invisible at once, and each later command removes up to 1,000 of them.
+ */
 public final class ExpiryTicker implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofMillis(50);

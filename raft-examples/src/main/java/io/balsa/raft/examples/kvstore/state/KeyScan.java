@@ -9,6 +9,8 @@ import java.util.Optional;
 /**
  * A scan in key order. It is paged, so that it occupies the apply thread only briefly.
  *
+ * <p>A key that exists throughout a scan appears exactly once. A literal prefix in the pattern limits the keys that are examined.
+ *
  * @param match the pattern that keys must match
  * @param after the scan starts after this key; an empty string starts at the first key
  * @param limits the size of a page
