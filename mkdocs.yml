@@ -27,45 +27,47 @@ markdown_extensions:
       slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}} # the anchors of GitHub
 
 nav:
-  - Start:
+  - Read in order:
       - Overview: index.md
+      - README: repository/README.md
       - start/tutorial.md
-  - Guides:
       - guides/state-machine.md
       - guides/tables.md
+      - operating/deployment.md
+      - operating/application.md
+  - Guides:
       - guides/indexes.md
       - guides/codecs.md
       - guides/time-and-watches.md
-      - guides/simulation.md
       - guides/databases.md
       - guides/remote.md
       - guides/spring-boot.md
       - guides/sharding.md
       - guides/coordination.md
+      - guides/simulation.md
       - guides/extending.md
       - Examples: repository/raft-examples/README.md
   - Operating:
-      - operating/deployment.md
       - operating/transport.md
       - operating/bootstrap.md
       - Security: repository/SECURITY.md
       - operating/membership.md
       - operating/witness.md
-      - operating/application.md
       - operating/upgrades.md
       - Changelog: repository/CHANGELOG.md
       - operating/observability.md
       - operating/overload.md
-      - operating/troubleshooting.md
       - operating/backup.md
       - operating/recovery.md
   - Reference:
       - reference/limits.md
-      - reference/performance.md
       - reference/configuration.md
       - reference/cli.md
+      - operating/troubleshooting.md
       - reference/metrics.md
       - reference/state-rules.md
+      - reference/performance.md
+      - Benchmark results: repository/benchmarks/RESULTS.md
       - Javadoc: apidocs/index.html
       - reference/glossary.md
   - Internals:
