@@ -38,9 +38,9 @@ class TutorialTest {
                 .satisfiesExactly(
                         block -> assertThat(block).isEqualTo(stockOfANewService()),
                         block -> assertThat(block).isEqualTo(source("main", "StockServer")),
+                        block -> assertThat(block).isEqualTo(source("main", "StockClient")),
                         block ->
                                 assertThat(source("test", "StockFragmentsTest")).contains(block),
-                        block -> assertThat(block).isEqualTo(source("main", "StockClient")),
                         block ->
                                 assertThat(source("test", "StockFragmentsTest")).contains(block),
                         block -> assertThat(block).isEqualTo(source("test", "StockTest")),
