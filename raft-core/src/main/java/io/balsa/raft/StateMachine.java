@@ -83,6 +83,9 @@ public interface StateMachine {
      *
      * <p>An exception stops the node, because it has no other source for the state.
      *
+     * <p>If other threads read the state, fill a new one and then swap it in; the heap must then hold both. Otherwise save that memory by
+     * clearing the old state first.
+     *
      * @param in exactly the bytes that were written; need not be read to its end, nor closed
      * @throws IOException if the bytes are unreadable or invalid; the default always throws
      */
