@@ -22,6 +22,9 @@ import java.util.Optional;
  *
  * <p><b>Threads.</b> The thread that starts the node calls {@code open}. The last node thread to use the state machine calls
  * {@code close}. The apply thread makes the calls in between. Each call sees the effects of the earlier ones.
+ *
+ * <p><b>Batches.</b> The node puts waiting entries into one transaction, up to 4,096 entries or 1 MiB. It applies only entries that it has
+ * synced to its own log, so a leader's replies also wait for its own disk.
  */
 public interface DurableStateMachine extends StateMachine, AutoCloseable {
 

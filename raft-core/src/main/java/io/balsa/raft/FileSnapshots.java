@@ -14,6 +14,8 @@ import java.util.Optional;
  * <p>File sets need library level 2, which every new cluster has. Below that level the node calls {@link #snapshot},
  * whose default copies the captured files into a stream. An application that already has stream snapshots keeps its own
  * {@code snapshot} and {@code restore(InputStream)}, and overrides {@link #capturesFiles}.
+ *
+ * <p>A linked file loses its permissions for other users, because the store is private.
  */
 public interface FileSnapshots extends StateMachine {
 

@@ -14,6 +14,11 @@ import java.util.Optional;
  * <p>Snapshot sinks and sources are returned as they are. A wrapper that transforms their bytes implements {@link SnapshotSink} and
  * {@link SnapshotSource} itself and keeps their default methods, because forwarding {@code writeFiles} or {@code link} would bypass the
  * transformation.
+ *
+ * <p>If such a wrapper reports the checksum of the encrypted bytes, all nodes must encrypt a snapshot to the same bytes, because the
+ * receiver's storage verifies that checksum. A backup then holds plain bytes with the checksum of the encrypted ones, so
+ * {@code AdminClient} and {@code balsa} reject it. Take backups with {@link io.balsa.raft.SnapshotAdmin#backup}, and restore them through
+ * the wrapper.
  */
 public abstract class ForwardingStorage implements Storage {
 

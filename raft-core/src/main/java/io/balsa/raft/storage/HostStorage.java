@@ -14,6 +14,8 @@ import java.util.SortedSet;
  * close a group. Several threads read entries and use snapshots, as {@link Storage} describes.
  *
  * <p><b>Errors.</b> After a failed write or sync of shared files, every later write, sync and {@link #checkIntact} must throw.
+ *
+ * <p>Other groups may be opened and deleted while one group calls {@link Storage#replaceInitialMembership}.
  */
 public interface HostStorage extends AutoCloseable {
 

@@ -23,6 +23,8 @@ public interface SnapshotSource extends AutoCloseable {
      * as {@code return reader == this}. The node then refuses a snapshot whose bytes do not match. Otherwise it only warns, because the
      * storage may have encrypted the bytes or defined its own checksum.
      *
+     * <p>The file storages verify each block themselves, even behind a wrapper, and the node always verifies the files of a file set.
+     *
      * @param reader the source that the node reads. It differs from this one behind a wrapper, so a wrapper that changes the bytes does
      *     not inherit the declaration by forwarding the call
      * @return false by default

@@ -26,6 +26,9 @@ public interface Storage extends AutoCloseable {
     /**
      * Takes exclusive ownership of the store, creating it if needed, and recovers its state.
      *
+     * <p>Store every field of the membership. In the initial one, the node keeps its own data in the members' store ids, so a tool must not
+     * read them as the ids of the peers' stores.
+     *
      * @param identity the opening node; its {@code storeId} is used only for a new store
      * @param initialMembership the initial (bootstrap) membership; used only for a new store
      * @return everything that was synced, and possibly later writes. All of it must be durable on return

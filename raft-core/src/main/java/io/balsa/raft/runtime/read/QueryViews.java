@@ -128,7 +128,7 @@ final class QueryViews {
         parts.log()
                 .warn("runs queries on the apply thread, because a view would skip the query() of a wrapper or a proxy;"
                         + " let each wrapper's captureView() return a handler that does what its query() does, or"
-                        + " map(view -> view::query) if that is nothing (docs/guides/tables.md#wrappers-and-proxies)");
+                        + " map(view -> view::query) if that is nothing (docs/guides/extending.md#wrappers)");
     }
 
     /**

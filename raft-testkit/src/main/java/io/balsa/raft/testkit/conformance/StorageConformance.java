@@ -15,6 +15,11 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <p>{@code MINE} is a {@link StorageUnderTest}. With other frameworks, call {@link #assertKept}. Thread-safe.
+ *
+ * <p>The suite does not require the optional methods. It never corrupts a store, so test your checksums, {@code scrub} and
+ * {@code StoredState.promised} yourself. Nor does it check speed, several concurrent readers, concurrent snapshot I/O, or faults that your
+ * {@code crash} and {@code failAt} do not produce. For a storage in a database, let {@code crash} kill the database's process, or drop
+ * unsynced writes with dm-flakey or LazyFS.
  */
 public final class StorageConformance {
 
