@@ -24,6 +24,11 @@ public final class Page {
         return new Page(read(Path.of("..", "docs", name)));
     }
 
+    /** Returns the text above a heading, which must exist. */
+    public Page before(String heading) {
+        return new Page(text.substring(0, text.indexOf("\n" + heading + "\n")));
+    }
+
     /** Returns the page's Java blocks in order, each normalized by {@link #words}. */
     public List<String> code() {
         return CODE.matcher(text)

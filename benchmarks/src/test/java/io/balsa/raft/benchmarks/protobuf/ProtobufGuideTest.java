@@ -63,19 +63,15 @@ final class ProtobufGuideTest {
     @Test
     @DisplayName("shows only code that is built")
     void guideShowsBuiltCode() throws IOException {
-        String sources = "src/%s/java/io/balsa/raft/benchmarks/protobuf/%s.java";
+        String sources = "src/test/java/io/balsa/raft/benchmarks/protobuf/%s.java";
         StringBuilder built = new StringBuilder();
-        for (String file : List.of(
-                "pom.xml",
-                "src/main/proto/shop.proto",
-                sources.formatted("main", "ProtobufCodec"),
-                sources.formatted("test", "Shop"),
-                sources.formatted("test", "ProtobufGuideTest"))) {
+        for (String file : List.of(sources.formatted("Shop"), sources.formatted("ProtobufGuideTest"))) {
             built.append(withoutSpace(Files.readString(Path.of(file))));
         }
 
+        String page = Files.readString(Path.of("../docs/guides/codecs.md"));
         Stream<String> blocks = Pattern.compile("(?s)```\\w+\n(.*?)```")
-                .matcher(Files.readString(Path.of("../docs/guides/codecs.md")))
+                .matcher(page.substring(page.indexOf("\n## Protobuf\n")))
                 .results()
                 .map(block -> withoutSpace(block.group(1)));
 

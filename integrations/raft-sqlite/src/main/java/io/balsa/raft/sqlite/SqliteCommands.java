@@ -35,6 +35,18 @@ public interface SqliteCommands {
      * <p>Have no effects outside the database, because a call may be undone and repeated. If a command leaves a deferred foreign key
      * violated or makes SQLite pick a random row id, its writes throw that error in the next call.
      *
+     * <p>If the error escapes from that second call, for example because a handler writes, a third call follows in which only the first
+     * write throws.
+     *
+     * <p>A bad FTS5 search counts as a bad value, unless it runs in a script of several statements or a batch of a plain {@code Statement}.
+     * If a command reuses a statement that the driver has closed after an error, the first error decides the outcome. In a database that is
+     * not strict, a command that triggers a {@code ROLLBACK} clause of the schema fails even if it catches the error, and the node
+     * reconnects and repeats the batch.
+     *
+     * <p>A wrapper around the state machine may wrap the exception. If it returns a result instead, the writes before the error stay. From
+     * library level 5, the three result codes above and your own {@code CommandFailedException} undo the command before the wrapper sees
+     * them, and the writes before a bad value stay even if the wrapper throws a {@code CommandFailedException} of its own.
+     *
      * @return the result for the proposer; never null
      */
     byte[] apply(Connection db, Command command) throws SQLException;

@@ -39,7 +39,7 @@ class GuideExamplesTest {
     record Cancel(long id) implements Order {}
 
     @ParameterizedTest
-    @ValueSource(strings = {"indexes", "json-codec", "log-time", "watches", "sharding"})
+    @ValueSource(strings = {"indexes", "log-time", "watches", "sharding"})
     void guideShowsOnlyCompiledCode(String guide) {
         assertThat(Page.read("guides/" + guide + ".md").code()).isNotEmpty().allMatch(compiled()::contains);
     }
@@ -47,6 +47,14 @@ class GuideExamplesTest {
     @Test
     void remoteGuideStartsWithCompiledCode() {
         assertThat(compiled()).contains(Page.read("guides/remote.md").code().get(0));
+    }
+
+    /** The benchmarks, which have Protobuf, check the rest of the page. */
+    @Test
+    void jsonCodecIsShownWithCompiledCode() {
+        assertThat(Page.read("guides/codecs.md").before("## Protobuf").code())
+                .isNotEmpty()
+                .allMatch(compiled()::contains);
     }
 
     private static String compiled() {
