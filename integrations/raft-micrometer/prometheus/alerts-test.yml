@@ -177,7 +177,7 @@ tests:
           - exp_labels: {job: ledger, instance: a, severity: critical}
             exp_annotations:
               summary: Replicas differ in their writes or results from index 12345678 on; run balsa doctor.
-              runbook: docs/operating/application.md#replicas-differ
+              runbook: docs/operating/recovery.md#replicas-differ
     promql_expr_test:
       - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[2h]))
         eval_time: 70m

@@ -71,7 +71,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Replicas differ in their writes or results from index {{ $value | printf "%.0f" }} on; run balsa doctor.'
-          runbook: docs/operating/application.md#replicas-differ
+          runbook: docs/operating/recovery.md#replicas-differ
       - alert: RaftDiskFull
         expr: raft:problem{kind="disk_full"}
         for: 1m
@@ -115,7 +115,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The node or host has restarted more than 3 times in 30 minutes.
-          runbook: docs/operating/application.md#if-the-processes-exit-or-restart
+          runbook: docs/operating/recovery.md#if-the-processes-exit-or-restart
       # A restart can change the leader several times, so each node that has restarted raises the limit.
       - alert: RaftLeaderChangesOften
         expr: |

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An operator who copies commands and settings from "Deploying your application" and from {@code doctor}. Needs {@code balsa.jar}. */
+/** An operator who copies commands and settings from the pages on deployments and recovery, and from {@code doctor}. Needs {@code balsa.jar}. */
 @Tag("soak")
 @DisplayName("DeploymentDrillTest: Three Spring processes under load")
 @Timeout(1200)
@@ -46,7 +46,8 @@ class DeploymentDrillTest {
     private static final String STOPPED = "has stopped because";
     private static final String QUARANTINED = "quarantine";
 
-    private final String page = Files.readString(Path.of("../../docs/operating/application.md"));
+    private final String page = Files.readString(Path.of("../../docs/operating/application.md"))
+            + Files.readString(Path.of("../../docs/operating/recovery.md"));
     private final List<Integer> ports = Ports.free(6);
     private final List<String> endpoints =
             IDS.stream().map(id -> "http://" + address(3 + id)).toList();

@@ -75,7 +75,7 @@ record ApplyFindings(Census census, boolean hosted) {
                 + " every member" + (survivors.isEmpty() ? "" : ", beginning with " + survivors + ",")
                 + " with BALSA_SKIP_COMMAND=" + String.join(",", byIndex.values())
                 + " and keep that; doctor then says how long it must stay"
-                + (isRunning ? "; see 'A command that never ends' in docs/operating/application.md" : "");
+                + (isRunning ? "; see 'A command that never ends' in docs/operating/recovery.md" : "");
     }
 
     /** Says of each skipped command whether it still needs the setting. */
