@@ -54,7 +54,9 @@ public final class Tls {
     }
 
     /**
-     * Uses PEM or DER files, which are read when the transport is bound.
+     * Uses PEM or DER files, which are read when the transport is bound. A PEM file is UTF-8, and may have comments.
+     * A file of more than 16 MiB is refused. So is one with an incomplete block, because a renewal may have written
+     * only half of it. The trusted CAs are logged at INFO level.
      *
      * @param certificates this node's certificate and any intermediate CA certificates, in any order
      * @param privateKey this node's unencrypted key: EC, RSA or EdDSA; PKCS #8, PKCS #1 or SEC 1
@@ -82,7 +84,9 @@ public final class Tls {
      *
      * <p>Secrets on later lines are also accepted. To rotate without downtime, finish each step on all nodes: add the
      * new secret as the second line, move it to the first line, then remove the old secret. Blank lines and comments
-     * are skipped, and a block between {@code BEGIN} and {@code END} lines counts as one secret.
+     * are skipped, and a block between {@code BEGIN} and {@code END} lines counts as one secret. Zero bytes do not count
+     * towards a secret's length. A file of more than 16 MiB is refused, and so is one that holds only a comment. But if
+     * the only line begins with {@code #} and has no spaces, it may be random, so it is used with a warning.
      */
     public static Tls sharedSecret(Path file) {
         return new Tls(Optional.of(new SharedSecret(file)), Optional.empty(), (certificate, cluster, node) -> true);
