@@ -50,7 +50,7 @@ class LedgerGlueTest {
                 + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/StarterLockRegistryTest.java"))
                 + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/SelfManagedStarterTest.java"));
         String guide = Files.readString(Path.of("..", "..", "docs", "guides", "spring-boot.md"))
-                + Files.readString(Path.of("..", "..", "docs", "operating", "self-managed.md"));
+                + Files.readString(Path.of("..", "..", "docs", "operating", "membership.md"));
 
         assertThat(JAVA_BLOCK.matcher(guide).results())
                 .isNotEmpty()
