@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 @DisplayName("EventsPageTest: The page about events")
 class EventsPageTest {
 
-    private static final Path PAGE = Path.of("..", "docs", "reference", "events.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "metrics.md");
 
     private static final Map<Class<?>, Object> VALUES = Map.ofEntries(
             Map.entry(Origin.class, Origin.now(NodeId.of(1))),
