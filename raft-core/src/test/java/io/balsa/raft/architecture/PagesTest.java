@@ -69,14 +69,19 @@ final class PagesTest {
         Path operating = SourceFile.reactorRoot().resolve("docs/operating");
         Page general = Page.read(operating.resolve("troubleshooting.md"));
         Page selfManaged = Page.read(operating.resolve("membership.md"));
-        Stream<String> diagnosis = selfManaged.prose().stream().dropWhile(line -> !line.endsWith("# Diagnosis"));
-        List<String> words = Stream.concat(general.prose().stream(), diagnosis)
+        // HealthPageTest checks the tables from there on.
+        Stream<String> symptoms = general.prose().stream().takeWhile(line -> !line.equals("## Problems"));
+        Stream<String> diagnosis = selfManaged.prose().stream()
+                .dropWhile(line -> !line.endsWith("# Diagnosis"))
+                .skip(1)
+                .takeWhile(line -> !line.startsWith("#"));
+        List<String> words = Stream.concat(symptoms, diagnosis)
                 .filter(line -> line.startsWith("| `"))
                 .flatMap(line -> CODE.matcher(line.split(" \\| ", 2)[0]).results())
                 .flatMap(code -> Stream.of(code.group(1).split("…")))
                 .toList();
 
-        assertThat(words).hasSizeGreaterThan(30).contains("POLICY_PENDING");
+        assertThat(words).hasSizeGreaterThan(30).contains("keeping the old connection to", "POLICY_PENDING");
         assertThat(words).allMatch(said::contains);
     }
 

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 @DisplayName("HealthPageTest: docs/operating/troubleshooting.md")
 class HealthPageTest {
 
-    private static final Path PAGE = Path.of("..", "docs", "reference", "health.md");
+    private static final Path PAGE = Path.of("..", "docs", "operating", "troubleshooting.md");
 
     @Test
     @DisplayName("explains every kind of problem")
