@@ -107,6 +107,7 @@ groups:
         annotations:
           summary: Prometheus cannot scrape the multi-group host.
           runbook: docs/operating/troubleshooting.md#a-node-does-not-start
+      # A process that ends before its first scrape is not counted; RaftServerDown or RaftHostDown reports it.
       # A host of an earlier release has no uptime, so its count of log writes stands in.
       - alert: RaftRestartsOften
         expr: |
