@@ -134,6 +134,8 @@ public final class RemoteGroup extends ContextLoader.Owner implements ServiceCha
      * fails only if no node has answered for the client's timeout. If no endpoint can hold the query, the client polls.
      * Cancelling the future withdraws the query.
      *
+     * <p>An unanswered wait fails one such timeout after it should have ended.
+     *
      * @param query at most 64 KiB; copied before the call returns
      * @param known must not be modified until the future completes
      * @param maxWait 0 to 1 hour. The client may wait up to an eighth longer, and at most 0.3 s, to renew watches together
