@@ -27,8 +27,11 @@ record Page(Path file, String text, List<String> prose) {
     private static final Pattern LINK = Pattern.compile("]\\(<?([^)>\\s]+)>?(?: \"[^\"]*\")?\\)");
     private static final Pattern CODE = Pattern.compile("`[^`]*`");
     private static final Pattern HEADING = Pattern.compile("^#{1,6} +(.+?)(?: +#+)? *$");
-    private static final List<String> READMES =
-            List.of("benchmarks/README.md", "benchmarks/RESULTS.md", "verification/simulations/src/test/mutants/README.md");
+    private static final List<String> READMES = List.of(
+            "benchmarks/README.md",
+            "benchmarks/RESULTS.md",
+            "raft-examples/README.md",
+            "verification/simulations/src/test/mutants/README.md");
 
     /** The pages at the top level, in {@code verification} and below {@code docs}, and the modules' READMEs, sorted. */
     static List<Page> all() throws IOException {

@@ -82,7 +82,8 @@ class ReadmeCommandsTest {
     private static List<String> linesThatBeginWith(String words) throws IOException {
         List<String> lines = new ArrayList<>();
         try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
-            List<Path> pages = Stream.concat(Stream.of(ROOT.resolve("README.md")), docs)
+            List<Path> pages = Stream.concat(
+                            Stream.of(ROOT.resolve("README.md"), ROOT.resolve("raft-examples/README.md")), docs)
                     .filter(page -> page.toString().endsWith(".md"))
                     .sorted()
                     .toList();

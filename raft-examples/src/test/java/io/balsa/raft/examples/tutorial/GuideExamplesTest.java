@@ -39,7 +39,7 @@ class GuideExamplesTest {
     record Cancel(long id) implements Order {}
 
     @ParameterizedTest
-    @ValueSource(strings = {"indexes", "log-time", "watches", "sharding"})
+    @ValueSource(strings = {"indexes", "time-and-watches", "sharding"})
     void guideShowsOnlyCompiledCode(String guide) {
         assertThat(Page.read("guides/" + guide + ".md").code()).isNotEmpty().allMatch(compiled()::contains);
     }
