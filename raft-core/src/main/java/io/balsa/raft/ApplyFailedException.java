@@ -3,6 +3,9 @@ package io.balsa.raft;
 /**
  * Locates the exception with which a state machine stopped its node. {@link RaftNode#terminated} reports the state machine's
  * own exception, with this one added as suppressed. The entries stay in the log, so a restart applies them again.
+ *
+ * <p>If you override {@code applyAll}, only the batch's range of indexes is known, unless that method iterates with {@code
+ * commands.forEach} or throws this exception itself.
  */
 public final class ApplyFailedException extends IllegalStateException {
 

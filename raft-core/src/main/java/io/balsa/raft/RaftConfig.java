@@ -41,7 +41,11 @@ public final class RaftConfig {
         return set.heartbeatInterval();
     }
 
-    /** How long {@link RaftNode#close} waits for work in progress. Default 5 s, range 0 to 10 min. */
+    /**
+     * How long {@link RaftNode#close} waits for work in progress. Default 5 s, range 0 to 10 min.
+     *
+     * <p>It does not limit the time that a blocked SLF4J appender holds the calling thread.
+     */
     public Duration closeTimeout() {
         return set.closeTimeout;
     }

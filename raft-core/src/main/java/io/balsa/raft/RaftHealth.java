@@ -42,7 +42,12 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         FOREIGN_HISTORY,
         /** This node or a peer cannot run at the cluster's feature levels, or a peer runs a release that is too old. */
         LEVEL_NOT_SUPPORTED,
-        /** One of its threads has made no progress for {@link RaftConfig#silenceThreshold}. */
+        /**
+         * One of its threads has made no progress for {@link RaftConfig#silenceThreshold}.
+         *
+         * <p>The node is not ready and a leader transfers its leadership, unless only the snapshot thread has stalled. A node whose
+         * concurrent queries keep all others from starting for that long reports this too, and stays ready.
+         */
         STALLED,
         /** A member's address is unusable or overridden, or, while no leader is known, differs from the configured one. */
         ADDRESS,
@@ -76,13 +81,21 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
          * name that voter's store, and could not tell that the voter has lost a disk.
          */
         BOOTSTRAP_INCOMPLETE,
-        /** A background task has failed repeatedly, such as taking snapshots, renewing certificates or writing the event log. */
+        /**
+         * A background task has failed repeatedly, such as taking snapshots, renewing certificates or writing the event log.
+         *
+         * <p>A snapshot, the announcement of an address and an event logger count after two failures in a row, and a snapshot that
+         * frees a host's shared log after five. A renewed certificate counts after two checks, or at once if the peer certificate in
+         * use is invalid. A host's {@code onDelete} counts at once.
+         */
         TASK_FAILING,
         /** The coordination state of all nodes in this JVM takes more than a quarter of the heap. The node stays ready. */
         HEAP_LOW,
         /**
          * Commands arrive faster than the group can take them, so they wait long or are refused; see {@link RaftConfig#maxQueueDelay}.
          * An endpoint also reports this while it refuses watches because of a limit. The node stays ready.
+         *
+         * <p>Commands count once they have waited for a second, and a refused watch counts for ten seconds.
          */
         OVERLOADED,
         /**
@@ -101,7 +114,11 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
          * second witness. The leader also reports a witness beside a single full voter.
          */
         WITNESS,
-        /** A codec has changed a value where it could not refuse it, as below library level 7. The node stays ready. */
+        /**
+         * A codec has changed a value where it could not refuse it, as below library level 7. The node stays ready.
+         *
+         * <p>The problem ends when that level is activated, or with a snapshot that loses nothing.
+         */
         LOSSY_VALUE,
         /** The function of a table's index has thrown for a stored row, so every read of that index throws. The node stays ready. */
         UNREADABLE_INDEX

@@ -16,6 +16,11 @@ import java.util.Objects;
  *
  * <p>Thread-safe. Reading a meter samples the node, at most every 100 ms. Sampling also
  * registers the gauges of new peers and removes those that have ended, so either can show one scrape late.
+ *
+ * <p>If the registry blocks or throws, samples are lost with a warning. If it already has a meter with a histogram's name, such as
+ * {@code raft.commit.duration}, the binder warns and leaves that histogram out; a meter that is registered later replaces the
+ * histogram in Prometheus. A table's size can include the writes of a running command. Behind a wrapper, tables appear with the
+ * first command or restore, and tables of the same name count as one.
  */
 public final class RaftMeterBinder implements MeterBinder, AutoCloseable {
 

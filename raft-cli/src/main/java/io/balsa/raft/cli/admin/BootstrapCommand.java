@@ -32,9 +32,13 @@ import picocli.CommandLine.Option;
 /** {@code balsa bootstrap}: starts a new cluster, or the waiting groups of hosts. */
 @Command(
         name = "bootstrap",
-        description = "Starts a new cluster whose servers wait for an explicit bootstrap. Name every server in"
-                + " --cluster, spares included: all must be running and empty. Changes nothing if the cluster exists."
-                + " Never run it from a start-up script.")
+        description = {
+            "Starts a new cluster whose servers wait for an explicit bootstrap. Name every server in"
+                    + " --cluster, spares included: all must be running and empty. Changes nothing if the cluster exists."
+                    + " Never run it from a start-up script.",
+            "With --all-groups, it starts every group that waits, but none while a host is down,"
+                    + " and exits with 0 only if all groups exist afterwards. --despite needs a single group."
+        })
 public final class BootstrapCommand extends Subcommand {
 
     @Mixin

@@ -48,7 +48,10 @@ public final class ArchiveCommand {
 
     @Command(
             name = "run",
-            description = "Copies the committed log until it is stopped. The cluster never waits for it.")
+            description = {
+                "Copies the committed log until it is stopped. The cluster never waits for it.",
+                "--timeout limits each read (default: 4s) and each stall of a backup."
+            })
     static final class Run extends Subcommand {
 
         private static final Duration LONGEST_POLL = Duration.ofSeconds(1);

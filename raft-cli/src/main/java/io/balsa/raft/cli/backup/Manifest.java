@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The list of a complete backup's files, in JSON Lines: the {@link Origin}, a line for each group, and a checksum. {@code docs/reference/cli.md}
- * specifies it.
+ * The list of a complete backup's files, in JSON Lines: the {@link Origin}, a line for each group, and a checksum. It is specified in
+ * {@code docs/internals/storage-format.md}.
  *
  * @param withoutHosts the hosts that the backup did not ask
  */

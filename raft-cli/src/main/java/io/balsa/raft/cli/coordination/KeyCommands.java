@@ -12,7 +12,12 @@ import picocli.CommandLine.Parameters;
 /** {@code balsa key}: reads and writes the keys of a coordination group. */
 @Command(
         name = "key",
-        description = "Reads, writes and watches the keys of a coordination group.",
+        description = {
+            "Reads, writes and watches the keys of a coordination group.",
+            "Columns are separated by tabs; for exact values use --json. Put -- before a key or"
+                    + " value that starts with -, and double a leading @, which otherwise names a file of"
+                    + " arguments."
+        },
         subcommands = {
             KeyCommands.Get.class,
             KeyCommands.Put.class,

@@ -39,8 +39,11 @@ public final class LeaseCommands {
 
     @Command(
             name = "revoke",
-            description = "Refuses a lease's renewals, and waits until it has ended with its keys and locks. That"
-                    + " takes up to its time to live, because its owner may trust it for that long.")
+            description = {
+                "Refuses a lease's renewals, and waits until it has ended with its keys and locks. That"
+                        + " takes up to its time to live, because its owner may trust it for that long.",
+                "--timeout does not limit that wait."
+            })
     static final class Revoke extends CoordinationCommand {
 
         record Revoked(String lease, String state, long remainingMillis) {}

@@ -14,7 +14,10 @@ import picocli.CommandLine.Parameters;
 /** {@code balsa key watch}: prints the differences between the successive lists of a watch, whose listener runs one call at a time. */
 @Command(
         name = "watch",
-        description = "Prints keys and then their changes, until it is stopped. It may skip intermediate values.")
+        description = {
+            "Prints keys and then their changes, until it is stopped. It may skip intermediate values.",
+            "Exits with 1 once the cluster has been unreachable for --timeout."
+        })
 final class WatchCommand extends CoordinationCommand {
 
     record Written(String event, String key, String value, long revision) {}

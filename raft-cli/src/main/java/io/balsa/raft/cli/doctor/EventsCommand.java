@@ -19,8 +19,12 @@ import picocli.CommandLine.Parameters;
 /** {@code balsa events}: summarizes event logs. */
 @Command(
         name = "events",
-        description = "Summarizes JSON event logs: counts by type, a merged timeline of"
-                + " elections, leaders and problems, and the slowest operations.")
+        description = {
+            "Summarizes JSON event logs: counts by type, a merged timeline of"
+                    + " elections, leaders and problems, and the slowest operations.",
+            "It skips and counts lines that are not events. If a file is missing or corrupt, it"
+                    + " summarizes the rest and exits with 1."
+        })
 public final class EventsCommand extends Subcommand {
 
     private static final Set<String> OF_ALL = Set.of("timestamp", "level", "event_type", "node_id", "source", "config");

@@ -39,7 +39,12 @@ final class GroupListCommand extends Subcommand {
     @Option(names = "--host", paramLabel = "ID", description = "Only replicas on this host.")
     private @Nullable Long host;
 
-    @Option(names = "--problems", description = "Only replicas that have a problem.")
+    @Option(
+            names = "--problems",
+            description = {
+                "Only replicas that have a problem.",
+                "Omits a group that exists twice if both sides are healthy; 'doctor' finds it."
+            })
     private boolean problems;
 
     @Option(names = "--from", paramLabel = "N", description = "The lowest group id (default: 0).")

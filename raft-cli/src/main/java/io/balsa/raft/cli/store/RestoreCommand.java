@@ -27,8 +27,11 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code balsa restore}: seeds a store from a backup and makes its node the only member. */
 @Command(
         name = "restore",
-        description = "Creates the first server of a new cluster from a backup. Run it for one server only; start that"
-                + " server, then 'add' the others with empty directories.")
+        description = {
+            "Creates the first server of a new cluster from a backup. Run it for one server only; start that"
+                    + " server, then 'add' the others with empty directories.",
+            "With --group, finish an interrupted restore by repeating it, or with" + " 'force-membership --group'."
+        })
 public final class RestoreCommand extends LogSnapshotCommand.Seeding {
 
     @Option(names = "--address", required = true, paramLabel = "URL", description = "Peer address of the new server.")

@@ -18,8 +18,11 @@ final class ConfigOptions {
     @Option(
             names = "--set",
             paramLabel = "NAME=VALUE",
-            description = "A setting of the peers' RaftConfig, such as maxCommandBytes=8MiB or"
-                    + " snapshots.everyEntries=50000. May be repeated.")
+            description = {
+                "A setting of the peers' RaftConfig, such as maxCommandBytes=8MiB or"
+                        + " snapshots.everyEntries=50000. May be repeated.",
+                "transferOnClose is on by default."
+            })
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(names = "--election-timeout", paramLabel = "DURATION", description = "The peers' value (default: 1s).")

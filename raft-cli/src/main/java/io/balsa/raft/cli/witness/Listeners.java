@@ -39,10 +39,24 @@ final class Listeners {
     @Option(names = "--plain-http", description = "Accept remote peers without TLS; for trusted networks only.")
     private boolean plain;
 
-    @Option(names = "--http", required = true, paramLabel = "HOST:PORT", description = "Listen address for clients.")
+    @Option(
+            names = "--http",
+            required = true,
+            paramLabel = "HOST:PORT",
+            description = {
+                "Listen address for clients.",
+                "The port opens once the store is read. Unless it is on loopback, it needs"
+                        + " --http-access and TLS, or --http-plaintext."
+            })
     private Endpoint http = Endpoint.parse("localhost:0");
 
-    @Option(names = "--http-advertise", paramLabel = "URL", description = "Where clients reach --http.")
+    @Option(
+            names = "--http-advertise",
+            paramLabel = "URL",
+            description = {
+                "Where clients reach --http.",
+                "For a wildcard address, the default is the witness's host in --peers or --listen."
+            })
     private @Nullable String advertised;
 
     @Option(names = "--http-access", paramLabel = "FILE", description = "Grants rights to tokens and certificates.")
