@@ -50,7 +50,8 @@ class LedgerGlueTest {
                 + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/StarterLockRegistryTest.java"))
                 + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/SelfManagedStarterTest.java"));
         String guide = Files.readString(Path.of("..", "..", "docs", "guides", "spring-boot.md"))
-                + Files.readString(Path.of("..", "..", "docs", "operating", "membership.md"));
+                + Files.readString(Path.of("..", "..", "docs", "operating", "membership.md"))
+                        .split("## Self-managed clusters", 2)[1];
 
         assertThat(JAVA_BLOCK.matcher(guide).results())
                 .isNotEmpty()

@@ -42,6 +42,7 @@ class ReadmeCommandsTest {
         assertThat(commands).hasSizeGreaterThan(30);
         for (String command : commands) {
             String line = command.substring(command.startsWith(JAR) ? JAR.length() : BALSA.length())
+                    .replaceFirst(" +# .*", "") // the shell's comment
                     .replace("$PEERS", "1=http://a:1,2=http://b:1")
                     .replace("$CLUSTER", "http://a:1,http://b:1")
                     .replace("'good morning'", "morning")
