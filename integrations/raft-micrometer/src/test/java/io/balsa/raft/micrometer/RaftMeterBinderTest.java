@@ -45,8 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RaftMeterBinderTest {
 
     private static final Pattern NAME = Pattern.compile("\\braft_[a-z_]+\\b");
-    private static final Pattern ROUTING =
-            Pattern.compile("^(\\w+).*severity: (critical|warning).*runbook: (docs/\\S+)#(\\S+)", Pattern.DOTALL);
+    private static final Pattern ROUTING = Pattern.compile(
+            "^(\\w+).*severity: (critical|warning).*runbook: (docs/\\S+|CHANGELOG\\.md)#(\\S+)", Pattern.DOTALL);
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
