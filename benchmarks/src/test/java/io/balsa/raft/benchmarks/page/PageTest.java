@@ -327,10 +327,7 @@ final class PageTest {
         assertThat(page("--add", file(zones))).isZero();
 
         assertThat(markdown())
-                .containsSubsequence(
-                        "## Latency across zones",
-                        "| `balsa` | 1.23 / 9 | 1 / 2 |",
-                        "## Peak rate");
+                .containsSubsequence("## Latency across zones", "| `balsa` | 1.23 / 9 | 1 / 2 |", "## Peak rate");
         assertThat(docs.resolve(Chart.ZONES.file())).content().containsSubsequence("off the scale", ">500<");
         assertCurrent(root);
     }
