@@ -95,6 +95,8 @@ final class CommandLineTest {
                 "failover --trials 0",
                 "service --rows 0",
                 "growth --state-mib 0",
+                "edges",
+                "edges new=balsa.jar --rows 0",
                 "groups --groups 0",
                 "groups --parts busy",
                 "groups --load open",

@@ -28,8 +28,8 @@ final class EdgesTest {
         Path json = dir.resolve("result.json");
         String jar = "new=../raft-cli/target/balsa.jar";
 
-        int exitCode =
-                Benchmarks.commandLine().execute("edges", jar, "--rows=1000", "--selects=10000", "--rounds=1", "--json=" + json);
+        int exitCode = Benchmarks.commandLine()
+                .execute("edges", jar, "--rows=1000", "--selects=10000", "--rounds=1", "--json=" + json);
 
         assertThat(exitCode).isZero();
         JsonNode report = JsonMapper.shared().readTree(json);

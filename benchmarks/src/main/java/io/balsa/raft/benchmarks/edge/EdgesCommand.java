@@ -112,10 +112,15 @@ public final class EdgesCommand implements Callable<Integer> {
         try (LocalNetwork network = new LocalNetwork(1);
                 RaftNode node = SoleNode.start(new Shipments(), data, network)) {
             var unused = node.barrier()
-                    .thenCompose(applied -> node.snapshots().export(snapshot))
+                    .thenCompose(applied -> node.snapshots().trigger())
+                    .thenCompose(taken -> node.snapshots().export(snapshot))
                     .join();
         }
-        compare(dir, List.of("log", "snapshot", "rows"), List.of(snapshot.toString(), "--table=" + Shipments.TABLE), rows);
+        compare(
+                dir,
+                List.of("log", "snapshot", "rows"),
+                List.of(snapshot.toString(), "--table=" + Shipments.TABLE),
+                rows);
     }
 
     private void compare(Path dir, List<String> command, List<String> arguments, int minLines)

@@ -36,10 +36,11 @@ final class Selects {
 
     /** Each turn has {@code count} selects. */
     static Report compare(Path dir, int count, int rounds) throws IOException, InterruptedException, SQLException {
-        SqliteStateMachine machine = new SqliteStateMachine(dir.resolve("node.db"), (Connection db, Command command) -> {
-            fill(db);
-            return new byte[0];
-        });
+        SqliteStateMachine machine =
+                new SqliteStateMachine(dir.resolve("node.db"), (Connection db, Command command) -> {
+                    fill(db);
+                    return new byte[0];
+                });
         try (LocalNetwork network = new LocalNetwork(1);
                 RaftNode node = SoleNode.start(machine, dir.resolve("sqlite"), network);
                 Connection bare = DriverManager.getConnection("jdbc:sqlite:" + dir.resolve("bare.db"))) {
@@ -51,8 +52,8 @@ final class Selects {
                     select(bare, i);
                 }
             };
-            Runnable reads = () ->
-                    Bursts.run(count, i -> node.read(ReadPolicy.LOCAL, () -> machine.query(db -> select(db, i))));
+            Runnable reads =
+                    () -> Bursts.run(count, i -> node.read(ReadPolicy.LOCAL, () -> machine.query(db -> select(db, i))));
             Rounds results = new Rounds(List.of(CPU), 1);
             Setting setting = Setting.of("selects", count);
             for (int round = 1 - WARM_UP_ROUNDS; round <= rounds; round++) {

@@ -1,9 +1,7 @@
 package io.balsa.raft.benchmarks.index;
 
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.benchmarks.index.TicketOrders.Indexes;
 import io.balsa.raft.benchmarks.index.TicketOrders.Write;
 import io.balsa.raft.benchmarks.index.TicketOrders.Writes;
@@ -13,7 +11,7 @@ import io.balsa.raft.benchmarks.report.Setting;
 import io.balsa.raft.benchmarks.support.Directories;
 import io.balsa.raft.benchmarks.support.Numbers;
 import io.balsa.raft.benchmarks.support.OutputFile;
-import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.benchmarks.support.SoleNode;
 import io.balsa.raft.transport.LocalNetwork;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -95,7 +93,7 @@ public final class IndexesCommand implements Callable<Integer> {
             fill(indexes, dir, ids, values);
             TicketOrders restored = new TicketOrders(indexes);
             try (LocalNetwork network = new LocalNetwork(1);
-                    RaftNode node = start(restored, dir, network)) {
+                    RaftNode node = SoleNode.start(restored, dir, network)) {
                 answers.add(TicketOrders.PROTOCOL
                         .client(node)
                         .read(ReadPolicy.LINEARIZABLE, TicketOrders.eventOf(0))
@@ -112,7 +110,7 @@ public final class IndexesCommand implements Callable<Integer> {
     private static void fill(Indexes indexes, Path dir, List<Long> ids, Map<String, Double> values) {
         long heapBefore = liveHeap();
         try (LocalNetwork network = new LocalNetwork(1);
-                RaftNode node = start(new TicketOrders(indexes), dir, network)) {
+                RaftNode node = SoleNode.start(new TicketOrders(indexes), dir, network)) {
             values.put(INSERT, write(node, Write.INSERT, ids));
             Collections.shuffle(ids, new Random(1));
             values.put(ONE_KEY, write(node, Write.UPDATE_ONE_KEY, someOf(ids)));
@@ -129,26 +127,6 @@ public final class IndexesCommand implements Callable<Integer> {
     private static long liveHeap() {
         System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-    }
-
-    private static RaftNode start(TicketOrders orders, Path dir, LocalNetwork network) {
-        RaftNode node = RaftNode.builder()
-                .cluster("benchmark")
-                .id(1)
-                .member(1, "local")
-                .stateMachine(orders)
-                .storage(FileStorage.open(dir))
-                .transport(network.transport())
-                .config(RaftConfig.builder()
-                        .snapshots(SnapshotConfig.builder()
-                                .everyEntries(0)
-                                .everyBytes(0)
-                                .build())
-                        .build())
-                .build();
-        node.start();
-        var unused = node.awaitLeader().join();
-        return node;
     }
 
     /** Returns the CPU time of one write, in microseconds. */

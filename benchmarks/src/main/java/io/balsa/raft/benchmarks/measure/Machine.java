@@ -110,6 +110,11 @@ public final class Machine {
         return Math.max(0, own.familySeconds() - cpuSecondsOf(measuredPids)) / seconds;
     }
 
+    /** The total CPU time of this process's children that have ended; NaN without {@code /proc}. */
+    public static double cpuSecondsOfEndedChildren() {
+        return Task.read(Path.of("/proc/self")).map(Task::reapedSeconds).orElse(Double.NaN);
+    }
+
     static int cores() {
         return Runtime.getRuntime().availableProcessors();
     }
