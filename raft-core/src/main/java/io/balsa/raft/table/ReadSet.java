@@ -77,6 +77,11 @@ public final class ReadSet {
         return false;
     }
 
+    /** Whether the query has read no store that reports its writes. */
+    public boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
     /** No write wakes the watch any more. */
     public void clear() {
         keepFirst(0);

@@ -28,6 +28,7 @@ class WakingTest {
     private static final List<String> NAMES =
             List.of("a", "aa", "aab", "ab", "aba", "abb", "b", "ba", "bab", "c", "c\uffff", "c\uffffa", "d");
     private static final String FIELD = "field";
+    private static final int QUEUED = 100;
 
     private final Shelves shelves = new Shelves();
     private final List<String> evaluated = new ArrayList<>();
@@ -208,6 +209,66 @@ class WakingTest {
 
         assertThat(waiting).isCompletedWithValue("[Optional[1]]");
         assertThat(renewed).isCompletedWithValue("[Optional[2]]");
+    }
+
+    @Test
+    @DisplayName("wakes a renewal that arrives after another watch of its query has got the change")
+    void renewalAfterTheWakeUp() {
+        String known = node.read("get a");
+        Watch<String> other = parked("get a");
+        queueRenewals();
+        node.apply("put a 1");
+        node.serveOnce();
+        assertThat(other).isCompletedWithValue("[Optional[1]]");
+
+        Watch<String> renewed = node.watch("get a", known);
+        node.serveOnce();
+
+        assertThat(renewed).isCompletedWithValue("[Optional[1]]");
+    }
+
+    @Test
+    @DisplayName("leaves an outdated watch to the sweep if no write can wake its query")
+    void outdatedWatchOfAField() {
+        assertThat(parked(FIELD)).isNotDone();
+        queueRenewals();
+
+        Watch<String> outdated = node.watch(FIELD, "old");
+        node.serveOnce();
+        assertThat(evaluated).doesNotContain(FIELD);
+        node.work();
+
+        assertThat(outdated).isCompletedWithValue(node.read(FIELD));
+    }
+
+    @Test
+    @DisplayName("reaches a new watch in its turn, although its client keeps resending it behind other watches")
+    void resentWatch() {
+        String known = node.read("get a");
+        queueRenewals();
+        Watch<String> resent = node.watch("get a", known);
+        node.apply("put a 1");
+        evaluated.clear();
+
+        for (int i = 0; i < QUEUED && !resent.isDone(); i++) {
+            resent.cancel(false);
+            node.watches.collect();
+            for (int other = 0; other < 5; other++) {
+                assertThat(node.watch("get y" + i + "-" + other, "old")).isNotDone();
+            }
+            resent = node.watch("get a", known);
+            node.nowNanos += node.watches.nanosToDeadline();
+            node.serveOnce();
+        }
+
+        assertThat(evaluated.indexOf("get a")).isEqualTo(QUEUED);
+        assertThat(resent).isCompletedWithValue("[Optional[1]]");
+    }
+
+    /** Their evaluations take many slices. */
+    private void queueRenewals() {
+        IntStream.range(0, QUEUED).forEach(i -> assertThat(watch("get x" + i)).isNotDone());
+        queryNanos = MILLISECOND / 20;
     }
 
     @Test
