@@ -116,11 +116,19 @@ final class RandomProgram implements SqliteCommands {
     /** The command is a seed. */
     @Override
     public byte[] apply(Connection db, Command command) {
+        return apply(db, command, /* flushesBeforeOrders= */ false);
+    }
+
+    /** @param flushesBeforeOrders whether the full-text index writes its buffer before each insert of an order */
+    byte[] apply(Connection db, Command command, boolean flushesBeforeOrders) {
         Random random = new Random(command.buffer().getLong());
         StringJoiner results = new StringJoiner("\n");
         for (int left = 1 + random.nextInt(4); left > 0; left--) {
             String sql = statement(random);
             try {
+                if (flushesBeforeOrders && sql.startsWith("INSERT INTO orders")) {
+                    Script.update(db, "SAVEPOINT flush; RELEASE flush");
+                }
                 results.add(sql + " -> " + execute(db, sql, random));
             } catch (SQLException e) {
                 results.add(sql + " -> " + e.getMessage());

@@ -36,6 +36,9 @@ import org.sqlite.BusyHandler;
  * Runs a random log on plain SQLite, with a connection and a transaction per command, and through the adapter as a node would: with
  * random batches, queries, snapshots, installs and restarts. Every result and every committed state must be equal.
  *
+ * <p>At library level 4, each {@code AUTOINCREMENT} table has a trigger (ADR 129). That gives its inserts a savepoint, at which a
+ * full-text index writes its buffer. The plain database takes such a savepoint too, because those writes show in later update counts.
+ *
  * <p>{@code -Dsqlite.seed=N} sets the first seed of the soak tests. The seed selects library level 3, 4 or 5.
  */
 final class SqliteDifferentialTest {
@@ -79,6 +82,14 @@ final class SqliteDifferentialTest {
         compare(seed, EnumSet.allOf(Feature.class), seed % 2 == 0 ? 3 : -1);
     }
 
+    /** This seed fails an insert while a full-text index has a buffer, and then reads the update count of a {@code CREATE INDEX}. */
+    @Tag("soak")
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 5, 6, 7})
+    void countsTheWritesOfAFullTextIndexAlike(int libraryLevel) throws Exception {
+        compare(121, libraryLevel, EnumSet.allOf(Feature.class), -1);
+    }
+
     @Test
     @Tag("soak")
     void equalsPlainSqliteForManySeeds() throws Exception {
@@ -106,7 +117,11 @@ final class SqliteDifferentialTest {
     }
 
     private void compare(long seed, Set<Feature> enabled, int strictPosition) throws Exception {
-        Call.ofCommand(3 + Math.floorMod(seed, 3)).enter();
+        compare(seed, 3 + Math.floorMod(seed, 3), enabled, strictPosition);
+    }
+
+    private void compare(long seed, int libraryLevel, Set<Feature> enabled, int strictPosition) throws Exception {
+        Call.ofCommand(libraryLevel).enter();
         features = enabled;
         strictFrom = strictPosition;
         random = new Random(seed);
@@ -116,7 +131,7 @@ final class SqliteDifferentialTest {
                 return releaseLock() ? 1 : 0;
             }
         });
-        runPlain(directory.resolve("plain-" + seed));
+        runPlain(directory.resolve("plain-" + seed), libraryLevel);
         file = directory.resolve("seed-" + seed);
         snapshots.clear();
         start();
@@ -131,7 +146,7 @@ final class SqliteDifferentialTest {
         machine.close();
     }
 
-    private void runPlain(Path plain) throws SQLException {
+    private void runPlain(Path plain, int libraryLevel) throws SQLException {
         log.clear();
         for (int index = 1; index <= ENTRIES; index++) {
             Command command = new Command(index, 1, ByteBuffer.allocate(8).putLong(0, random.nextLong()));
@@ -146,7 +161,7 @@ final class SqliteDifferentialTest {
                     Script.update(db, RandomProgram.MIGRATION);
                 } else {
                     db.setAutoCommit(false);
-                    result = new String(program.apply(db, command), UTF_8);
+                    result = new String(program.apply(db, command, libraryLevel == 4), UTF_8);
                     db.commit();
                 }
                 log.add(new Entry(command, level, result, program.contents(db)));
