@@ -91,18 +91,6 @@ copy_sources() {
     git ls-files -z --cached --others --exclude-standard -- "${@:2}" | tar -c --null --ignore-failed-read -T - | tar -x -C "$1"
 }
 
-jdk25_home() {
-    local jdk candidates=(/usr/lib/jvm/*)
-    [[ -z "${JAVA25_HOME:-}" ]] || candidates=("$JAVA25_HOME")
-    for jdk in "${candidates[@]}"; do
-        if [[ -x "$jdk/bin/javac" ]] && grep -qsE '^JAVA_VERSION="25[".]' "$jdk/release"; then
-            echo "$jdk"
-            return
-        fi
-    done
-    fail "No JDK 25 found in ${JAVA25_HOME:-/usr/lib/jvm}. Set JAVA25_HOME to one."
-}
-
 # Puts java and jar of Maven's JDK first.
 PATH=${JAVA_HOME:+$JAVA_HOME/bin:}$PATH
 

@@ -26,9 +26,8 @@ updates:
         update-types: ["version-update:semver-major", "version-update:semver-minor"]
       - dependency-name: "org.springframework.integration:*"
         update-types: ["version-update:semver-major", "version-update:semver-minor"]
-      # Later versions do not run on JDK 17.
-      - dependency-name: "com.google.errorprone:*"
-        versions: ["[2.43,)"]
+      # Another version of SQLite can store other values for the same command, so an application chooses when to change it.
+      - dependency-name: "org.xerial:sqlite-jdbc"
 
   - package-ecosystem: npm
     directories: [/.ci/eslint, /.ci/site]

@@ -18,7 +18,7 @@
     <bundled.libraries>hdrhistogram/ jackson/ jmh/ picocli/ protobuf-java/ slf4j/</bundled.libraries>
     <!-- The version of both protoc and the runtime, which must not be older than protoc.
          docs/guides/codecs.md shows this module's settings. -->
-    <protobuf.version>4.33.0</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- These are programs, not libraries, so they are not published. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -102,9 +102,9 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.2</version>
+        <version>5.1.14</version>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
           <ignoreProjectDependencies>true</ignoreProjectDependencies>
         </configuration>
         <executions>

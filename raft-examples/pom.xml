@@ -64,7 +64,7 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
-      <version>4.2.21.Final</version>
+      <version>4.2.22.Final</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -97,7 +97,7 @@
       <!-- For the manual's snippets on tracing. -->
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-context</artifactId>
-      <version>1.68.0</version>
+      <version>1.69.1</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

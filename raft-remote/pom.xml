@@ -14,7 +14,7 @@
 
   <properties>
     <test.jvms>4</test.jvms>
-    <jetty.version>12.1.15</jetty.version>
+    <jetty.version>12.1.16</jetty.version>
   </properties>
 
   <dependencies>

@@ -21,8 +21,8 @@ jobs:
       image: debian:12
       options: --init --shm-size=1g
     steps:
-      - name: Install git and Maven
-        run: apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates curl git maven procps
+      - name: Install git
+        run: apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates curl git libatomic1 procps
 
       - uses: actions/checkout@v6
         with:
@@ -31,15 +31,18 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          # The last one becomes the default JDK.
-          java-version: |
-            25
-            17
+          java-version: 25
+
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+
+      - run: .ci/install-maven
 
       - name: Run the checks
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-          JAVA25_HOME="$JAVA_HOME_25_X64" .ci/run
+          .ci/run
 
   readme:
     strategy:
@@ -54,7 +57,10 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 21
+          java-version: 25
+
+      - run: .ci/install-maven
+        shell: bash
 
       # One command per step, because PowerShell reports only the last one's exit code.
       - run: mvn -q package "-Dmaven.test.skip" -pl raft-examples -am

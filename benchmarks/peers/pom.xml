@@ -49,7 +49,7 @@
     <dependency>
       <groupId>org.jgroups</groupId>
       <artifactId>jgroups-raft</artifactId>
-      <version>1.1.4.Final</version>
+      <version>1.1.6.Final</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>

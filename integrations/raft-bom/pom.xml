@@ -112,7 +112,7 @@
           <!-- "mvn spotless:apply" looks the prefix up in the reactor's first module, which is this one. -->
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
       </plugins>
     </pluginManagement>

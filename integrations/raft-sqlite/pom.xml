@@ -25,6 +25,7 @@
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
+      <!-- A later SQLite could replay a log to other values, so the application chooses when to change it. -->
       <version>3.54.1.0</version>
     </dependency>
     <dependency>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -15,6 +15,7 @@
   <version>1</version>
 
   <properties>
+    <java.version>25</java.version>
     <start-class>ledger.Ledger</start-class>
   </properties>
 

@@ -61,7 +61,7 @@
     <dependency>
       <groupId>org.jetbrains.kotlin</groupId>
       <artifactId>kotlin-stdlib</artifactId>
-      <version>2.4.21</version>
+      <version>2.5.0</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>

@@ -54,7 +54,7 @@ public final class CommandLines {
             return failed(
                     new IllegalStateException(
                             "the class " + e.getMessage() + " is missing; use a full JDK, or link the modules that"
-                                    + " 'jdeps --multi-release 17 --ignore-missing-deps --print-module-deps' lists for this jar",
+                                    + " 'jdeps --multi-release 25 --ignore-missing-deps --print-module-deps' lists for this jar",
                             e),
                     command);
         } finally {
