@@ -79,7 +79,7 @@ class DeploymentDrillTest {
             restart(id);
         }
         follow("doctor --wait").succeeded();
-        var unused = load.scheduleWithFixedDelay(this::write, 0, 10, TimeUnit.MILLISECONDS);
+        var _ = load.scheduleWithFixedDelay(this::write, 0, 10, TimeUnit.MILLISECONDS);
         awaitWrites();
 
         changeResultsAndRollBack();
@@ -202,7 +202,7 @@ class DeploymentDrillTest {
     private void write() {
         if (outstanding.tryAcquire()) {
             String number = Long.toString(numbers.incrementAndGet());
-            var unused = client.typed(Orders.PROTOCOL)
+            var _ = client.typed(Orders.PROTOCOL)
                     .propose(number)
                     .thenAccept(reply -> acknowledged.put(number, reply))
                     .whenComplete((done, failure) -> outstanding.release());

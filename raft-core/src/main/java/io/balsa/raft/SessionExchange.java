@@ -103,7 +103,7 @@ final class SessionExchange {
             answer = CompletableFuture.failedFuture(e);
         }
         outcome.dependOn(answer);
-        var unused = answer.whenComplete((bytes, failure) -> {
+        var _ = answer.whenComplete((bytes, failure) -> {
             if (failure == null) {
                 onAnswered(bytes);
             } else {
@@ -158,7 +158,7 @@ final class SessionExchange {
             asker.onGivenUp(failure, mayBeApplied);
             return;
         }
-        var unused = again.get().whenComplete((next, noMore) -> loader.run(() -> onNext(current, next, failure)));
+        var _ = again.get().whenComplete((next, noMore) -> loader.run(() -> onNext(current, next, failure)));
     }
 
     private void onNext(SessionChannel current, @Nullable SessionChannel next, Throwable failure) {

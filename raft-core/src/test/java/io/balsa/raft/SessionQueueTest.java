@@ -80,7 +80,7 @@ class SessionQueueTest {
     @Test
     void letsNoCommandOfACallbackOvertakeTheQueue() {
         propose(session, MAX_UNACKNOWLEDGED);
-        var unused = session.propose(bytes("a")).thenCompose(applied -> session.propose(bytes("c")));
+        var _ = session.propose(bytes("a")).thenCompose(applied -> session.propose(bytes("c")));
         var unusedToo = session.propose(bytes("b"));
         session.moveTo(cluster::propose);
 
@@ -107,7 +107,7 @@ class SessionQueueTest {
 
     @Test
     void queuesLargeCommandsApartFromTheOthers() {
-        var unused = queueOne(session);
+        var _ = queueOne(session);
 
         List<CompletableFuture<Applied>> large = proposeLarge(LARGE_AT_ONCE);
 
@@ -163,7 +163,7 @@ class SessionQueueTest {
     void failsItsQueueWhenItIsEnded() {
         CompletableFuture<Applied> queued = queueOne(session);
 
-        var unused = session.end();
+        var _ = session.end();
 
         assertExpired(queued);
         assertThat(session.unresolved()).hasSize(MAX_UNACKNOWLEDGED);
@@ -184,7 +184,7 @@ class SessionQueueTest {
         CompletableFuture<Applied> queued = queueOne(session);
         cluster.skip(10_000_000);
 
-        var unused = session.keepAlive();
+        var _ = session.keepAlive();
         reply(inFlight.removeLast());
 
         assertExpired(queued);
@@ -215,7 +215,7 @@ class SessionQueueTest {
 
     @Test
     void keepsItsQueueIfACallbackResolvesThatCommand() {
-        var unused = session.propose(bytes("oldest")).exceptionallyCompose(failure -> session.resolve(1));
+        var _ = session.propose(bytes("oldest")).exceptionallyCompose(failure -> session.resolve(1));
         CompletableFuture<Applied> queued = queueOne(session);
 
         inFlight.removeFirst().reply().completeExceptionally(unknown());
@@ -246,7 +246,7 @@ class SessionQueueTest {
         propose(session, MAX_UNACKNOWLEDGED + 1);
         RaftSession resumed = RaftSession.resume(
                 this::hold, session.id(), session.nextSequence(), session.unresolved(), SessionRetry.never());
-        var unused = resumed.resolve(1);
+        var _ = resumed.resolve(1);
 
         resumed.resolve(MAX_UNACKNOWLEDGED + 1).cancel(false);
 
@@ -419,7 +419,7 @@ class SessionQueueTest {
         for (int tenth = 0; tenth < 400; tenth++) {
             long sinceNanos = nowNanos;
             for (CompletableFuture<Applied> answer : propose(limited, 200)) {
-                var unused = answer.thenRun(() -> {
+                var _ = answer.thenRun(() -> {
                     if (nowNanos > Duration.ofSeconds(15).toNanos()) {
                         waits.add(nowNanos - sinceNanos);
                     }
@@ -544,7 +544,7 @@ class SessionQueueTest {
     }
 
     private void proposeLateUntilServed(RaftSession limited, int tries) {
-        var unused = limited.propose(bytes("late")).whenComplete((applied, refusal) -> {
+        var _ = limited.propose(bytes("late")).whenComplete((applied, refusal) -> {
             if (refusal != null && tries > 1) {
                 proposeLateUntilServed(limited, tries - 1);
             }

@@ -75,7 +75,7 @@ class IndexDrillTest {
                 try (RaftEndpoint endpoint =
                         RaftEndpoint.builder(node).listen(args[2 + id]).admin().start()) {
                     System.out.println("serving " + endpoint.uri());
-                    var unused = System.in.readAllBytes();
+                    var _ = System.in.readAllBytes();
                 }
             }
         }

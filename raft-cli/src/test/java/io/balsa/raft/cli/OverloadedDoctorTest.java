@@ -41,7 +41,7 @@ class OverloadedDoctorTest {
             }
 
             for (int i = 0; i < 12_000; i++) {
-                var unused = node.propose(new byte[1]);
+                var _ = node.propose(new byte[1]);
             }
 
             await().atMost(Duration.ofSeconds(30))

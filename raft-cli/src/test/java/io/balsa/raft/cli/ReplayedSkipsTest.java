@@ -164,7 +164,7 @@ class ReplayedSkipsTest {
         Path later = directory.resolve("later");
         ExecutorService archiver = Executors.newSingleThreadExecutor();
         try {
-            var unused = archiver.submit(() -> balsa("archive", later.toString(), "--cluster", cluster));
+            var _ = archiver.submit(() -> balsa("archive", later.toString(), "--cluster", cluster));
             soon().until(() ->
                     later.resolve("generation-000000001/times").toFile().length() > 0);
         } finally {
@@ -230,7 +230,7 @@ class ReplayedSkipsTest {
         long backedUp = first.propose(bytes("1")).join().index();
         first.snapshots().backup(backedUp, directory.resolve("backup")).join();
         List.of(0, 0, 2).forEach(number -> add(first, number));
-        var unused = first.propose(bytes("poison"));
+        var _ = first.propose(bytes("poison"));
         ApplyFailure failure = soon().until(() -> facts(first).applyFailure(), Optional::isPresent)
                 .orElseThrow();
         poison = failure.firstIndex();

@@ -83,7 +83,7 @@ class StalledCommandTest {
         RaftNode node = start(this::apply);
         node.propose(new byte[0]).join();
 
-        var unused = node.read(ReadPolicy.LINEARIZABLE, released::join);
+        var _ = node.read(ReadPolicy.LINEARIZABLE, released::join);
 
         assertThat(awaitStall(node)).doesNotContain("inside");
         assertThat(StatusJson.applyFacts(node)).containsEntry("stalledCommand", null);

@@ -73,7 +73,7 @@ public final class ContextLoader {
     }
 
     public static void leave(@Nullable ClassLoader outer) {
-        var unused = replace(outer);
+        var _ = replace(outer);
     }
 
     @SuppressWarnings("ReferenceEquality") // a class loader is its identity

@@ -32,7 +32,7 @@ public final class PollingWatch {
     public static CompletableFuture<byte[]> start(
             Function<byte[], CompletableFuture<byte[]>> read, byte[] query, byte[] known, Duration maxWait) {
         PollingWatch watch = new PollingWatch(read, query, known, maxWait);
-        var unused = watch.result.handle((answer, failure) -> watch.current.cancel(false));
+        var _ = watch.result.handle((answer, failure) -> watch.current.cancel(false));
         watch.awaitCurrent();
         return watch.result;
     }
@@ -46,7 +46,7 @@ public final class PollingWatch {
     }
 
     private void awaitCurrent() {
-        var unused = current.whenComplete((answer, failure) -> {
+        var _ = current.whenComplete((answer, failure) -> {
             long leftNanos = deadlineNanos - System.nanoTime();
             if (failure != null) {
                 result.completeExceptionally(failure);

@@ -99,7 +99,7 @@ public final class DatabaseImport {
      * @throws IllegalArgumentException if the cluster's name is invalid
      */
     public ExportedSnapshot writeBackup(String cluster, Path backup) throws IOException {
-        var unused = new NodeIdentity(cluster, NodeId.of(1), 1); // checks the name before the work
+        var _ = new NodeIdentity(cluster, NodeId.of(1), 1); // checks the name before the work
         try {
             Map<Path, String> before = versions();
             try (Workspace workspace = Workspace.claim(backup)) {

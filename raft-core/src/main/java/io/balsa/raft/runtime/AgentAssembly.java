@@ -269,7 +269,7 @@ final class AgentAssembly {
     }
 
     void startCompaction() {
-        var unused = compact(); // a failure is logged, and the lack of space starts another
+        var _ = compact(); // a failure is logged, and the lack of space starts another
     }
 
     private LoadAgent loadAgent() {
@@ -353,7 +353,7 @@ final class AgentAssembly {
         AppliedPosition position = new AppliedPosition(initial, initial.contains(parts.self()));
         ApplyAgent.State applied =
                 new ApplyAgent.State(state.replicated, position, state.restorer, localSnapshots, state.quarantine);
-        rebuild = state.database.map(unused -> new Rebuild(applied, state.publisher, parts, this::wakeApply));
+        rebuild = state.database.map(_ -> new Rebuild(applied, state.publisher, parts, this::wakeApply));
         CommittedEntries committed = new CommittedEntries(budgets.committed());
         StateHome home = state.database
                 .map(durable -> durable.homeOf(

@@ -79,7 +79,7 @@ public final class InitialSnapshot {
                 new ResultHashes(/* interval= */ 1, new Quarantine(/* firstLife= */ 0), checkpoint -> {}),
                 new SupportedLevels(levels.library(), /* minApplication= */ 1, levels.application()),
                 SessionLimits.STANDARD);
-        var unused = state.apply(EntryRun.of(new LogEntry(FIRST, EntryKind.NO_OP, group.encode())), FIRST.index());
+        var _ = state.apply(EntryRun.of(new LogEntry(FIRST, EntryKind.NO_OP, group.encode())), FIRST.index());
         return state.capture();
     }
 

@@ -337,7 +337,7 @@ final class NodeLifecycle {
         if (node.status().role() == RaftRole.CANDIDATE) { // it may win, and would then leave without a transfer
             long votesNanos = seams.clock().nanoTime()
                     + 2 * parts.config().heartbeatInterval().toNanos();
-            var unused = await(
+            var _ = await(
                     "await the end of its election",
                     CompletableFuture.anyOf(node.replica.agents.leaders.await()),
                     votesNanos - deadlineNanos < 0 ? votesNanos : deadlineNanos);
@@ -354,7 +354,7 @@ final class NodeLifecycle {
                 return;
             }
         }
-        var unused = await(
+        var _ = await(
                 "finish the forwarded commands",
                 CompletableFuture.allOf(own, departure.finishPeersCommands()),
                 deadlineNanos);
@@ -364,7 +364,7 @@ final class NodeLifecycle {
     private void recordTimeOnClose(RunningNode node) {
         CompletableFuture<Void> recorded = finishLogTime();
         if (!recorded.isDone() && seams.scheduler().runsInBackground()) {
-            var unused = await(
+            var _ = await(
                     "record the log time",
                     CompletableFuture.anyOf(recorded, node.replica.features.departure.whenQuorumIsLost()),
                     seams.clock().nanoTime() + logTimeWaitNanos(parts.config()));

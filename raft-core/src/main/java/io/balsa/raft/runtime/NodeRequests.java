@@ -143,7 +143,7 @@ record NodeRequests(
     static <T, R extends @Nullable Object> CompletableFuture<R> map(
             CompletableFuture<T> source, Function<T, R> mapping) {
         CompletableFuture<R> result = OwnedFuture.after(source);
-        var unused = source.handle((value, cause) ->
+        var _ = source.handle((value, cause) ->
                 cause == null ? result.complete(mapping.apply(value)) : result.completeExceptionally(cause));
         return result;
     }

@@ -74,7 +74,7 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
      * copy of acknowledged writes.
      */
     private CompletableFuture<SnapshotInfo> warnIfShort(CompletableFuture<SnapshotInfo> export) {
-        var unused = export.thenAccept(exported -> {
+        var _ = export.thenAccept(exported -> {
             RaftStatus status = runtime.status();
             if (status.leader().isEmpty() && status.lastIndex() > exported.index()) {
                 log.warn(

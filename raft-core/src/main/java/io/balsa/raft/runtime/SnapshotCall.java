@@ -97,7 +97,7 @@ final class SnapshotCall {
 
     private <T> void after(CompletableFuture<T> step, Consumer<T> onSuccess, Consumer<Throwable> onFailure) {
         var unusedCancellation = result.whenComplete((snapshot, failure) -> step.cancel(false));
-        var unused = step.whenComplete((value, failure) -> {
+        var _ = step.whenComplete((value, failure) -> {
             if (failure == null) {
                 onSuccess.accept(value);
             } else {

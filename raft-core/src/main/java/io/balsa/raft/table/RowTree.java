@@ -121,7 +121,7 @@ public final class RowTree<K extends Comparable<? super K>, V> {
 
     /** Like {@link #put}. The function gets a new key and each neighbour in its leaf, and returns an equal key to store. */
     public void put(K key, V value, BinaryOperator<K> beside) {
-        var unused = store(key, value, beside);
+        var _ = store(key, value, beside);
     }
 
     /** Like {@link #put}, but returns the previous value, if any. */

@@ -21,7 +21,7 @@ record FollowFailures(ServiceChannel channel, Class<?> consumer) implements Cons
             if (local.node().health().has(RaftHealth.Kind.CONTRADICTED)) {
                 warn(failure);
             } else {
-                var unused = local.node().terminated().whenComplete((closed, cause) -> {
+                var _ = local.node().terminated().whenComplete((closed, cause) -> {
                     if (cause != null) { // without its stack, which the node has logged, and which each follow would
                         // repeat
                         log().warn(ENDED, consumer.getName(), cause.toString());

@@ -35,7 +35,7 @@ final class IndexTree<K extends Comparable<? super K>> {
         if (isPresent) {
             entries.put(entry, true, IndexEntry::sharingWith);
         } else {
-            var unused = entries.remove(entry);
+            var _ = entries.remove(entry);
         }
         if (!entry.hasKey()) {
             findRowWithoutKey();
@@ -64,6 +64,6 @@ final class IndexTree<K extends Comparable<? super K>> {
     }
 
     Iterator<IndexEntry<K>> scan(KeyRange<IndexEntry<K>> range) {
-        return entries.scan(range, (entry, unused) -> entry);
+        return entries.scan(range, (entry, _) -> entry);
     }
 }

@@ -98,7 +98,7 @@ final class KeyFunction<K extends Comparable<? super K>, V> {
     void noteTypes(Key key) {
         List<@Nullable Object> parts = key.parts();
         for (int position = 0; position < parts.size(); position++) {
-            Set<String> types = typesInTests.computeIfAbsent(position, unused -> ConcurrentHashMap.newKeySet());
+            Set<String> types = typesInTests.computeIfAbsent(position, _ -> ConcurrentHashMap.newKeySet());
             Object part = parts.get(position);
             if (part != null) {
                 types.add(part.getClass().getSimpleName());

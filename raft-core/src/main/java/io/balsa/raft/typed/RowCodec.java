@@ -37,7 +37,7 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
     @SuppressWarnings("SelfComparison")
     void requireComparable(K key) {
         try {
-            var unused = key.compareTo(key);
+            var _ = key.compareTo(key);
         } catch (RuntimeException e) {
             throw refusal(key, "a key that cannot be compared with itself", e);
         }
@@ -196,7 +196,7 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
         if (has(row, CHECKED)) {
             return;
         }
-        var unused = exactCopy(key);
+        var _ = exactCopy(key);
         value(key, row);
         if (has(row, INCOMPLETE)) {
             throw new IllegalArgumentException(describe(key, LOSS));

@@ -143,6 +143,6 @@ public final class TableIndex<K extends Comparable<? super K>, V> implements Ite
 
     /** Like {@link TableRange#checkCursor}. */
     public void checkCursor(@Nullable String cursor) {
-        var unused = rows.paging(range.descending()).parse(cursor);
+        var _ = rows.paging(range.descending()).parse(cursor);
     }
 }

@@ -136,7 +136,7 @@ public final class TableRange<K extends Comparable<? super K>, V> implements Ite
 
     /** Throws what {@link #page} would throw for this cursor. It reads no row, so a command's validator may call it. */
     public void checkCursor(@Nullable String cursor) {
-        var unused = paging(keys.descending()).parse(cursor);
+        var _ = paging(keys.descending()).parse(cursor);
     }
 
     Paging<K> paging(boolean isReversed) {

@@ -104,7 +104,7 @@ final class OwnedFutureTest {
     @Test
     void aTimeoutOutlastsASessionsRetry() {
         OwnedFuture<String> outcome = OwnedFuture.after(own());
-        var unused = outcome.orTimeout(1, TimeUnit.HOURS);
+        var _ = outcome.orTimeout(1, TimeUnit.HOURS);
 
         outcome.dependOn(own());
 

@@ -111,7 +111,7 @@ class EventEmitterTest {
     void costsNothingIfUnwanted() {
         emitter.subscribe(EventLevel.WARN, 10, heard::add);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long self = Thread.currentThread().getId();
+        long self = Thread.currentThread().threadId();
         long least = Long.MAX_VALUE;
 
         for (int round = 0; round < 20; round++) {

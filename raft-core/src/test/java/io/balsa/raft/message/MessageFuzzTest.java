@@ -77,7 +77,7 @@ class MessageFuzzTest {
     }
 
     private long allocatedFor(byte[] bytes) {
-        long self = Thread.currentThread().getId();
+        long self = Thread.currentThread().threadId();
         long before = threads.getThreadAllocatedBytes(self);
         isMessage(bytes);
         return threads.getThreadAllocatedBytes(self) - before;

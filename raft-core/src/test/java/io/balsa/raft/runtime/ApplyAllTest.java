@@ -68,7 +68,7 @@ final class ApplyAllTest {
 
     private List<CompletableFuture<Applied>> propose(int count) {
         if (cluster.awaitLeader() != 2) {
-            var unused = cluster.server(cluster.awaitLeader()).node.transferLeadership(2);
+            var _ = cluster.server(cluster.awaitLeader()).node.transferLeadership(2);
         }
         cluster.advance(Duration.ofSeconds(1));
         RaftNode leader = cluster.server(2).node;
@@ -148,7 +148,7 @@ final class ApplyAllTest {
         propose(0);
         cluster.server(2).agents.block("apply");
         for (int i = 0; i < 6; i++) {
-            var unused = cluster.propose(2, "x".repeat(300_000));
+            var _ = cluster.propose(2, "x".repeat(300_000));
         }
         cluster.advance(Duration.ofMillis(200));
         batchSizes.clear();

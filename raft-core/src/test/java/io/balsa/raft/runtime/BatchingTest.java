@@ -52,7 +52,7 @@ class BatchingTest {
 
     private void propose(String... commands) {
         for (String command : commands) {
-            var unused = ask(command);
+            var _ = ask(command);
         }
     }
 
@@ -200,7 +200,7 @@ class BatchingTest {
         node.start().lead();
         CompletableFuture<Applied> waiting = ask("a");
 
-        var unused = node.node.transferLeadership(2);
+        var _ = node.node.transferLeadership(2);
         node.agents.runAll();
         node.acknowledge();
 
@@ -271,7 +271,7 @@ class BatchingTest {
             cluster.deliver(
                     new AppendEntriesRejected(term + 1, NodeId.of(follower), NodeId.of(leader), 1, LogPosition.ZERO));
             cluster.advance(Duration.ofSeconds(5));
-            var unused = cluster.propose(cluster.awaitLeader(), "b");
+            var _ = cluster.propose(cluster.awaitLeader(), "b");
             cluster.advance(Duration.ofSeconds(2));
 
             assertThat(cluster.sent(ForwardedFailure.class))

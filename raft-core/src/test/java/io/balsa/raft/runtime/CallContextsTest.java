@@ -146,7 +146,7 @@ final class CallContextsTest {
         takesFileSets = true;
         get(node.propose(bytes("between snapshots")));
         get(node.snapshots().trigger());
-        var unused = restart(home, level);
+        var _ = restart(home, level);
 
         String table = EVERYWHERE
                 + (level > 2 ? WITH_LOG_TIME : "")

@@ -31,7 +31,7 @@ class CallbackRequestsTest {
     private List<String> appendsOf(int count, Runnable afterEach) {
         for (int i = 0; i < count; i++) {
             var followed = node.propose("command").thenAccept(applied -> {
-                var unused = node.propose("next");
+                var _ = node.propose("next");
                 afterEach.run();
             });
             assertThat(followed).isNotDone();
@@ -50,7 +50,7 @@ class CallbackRequestsTest {
             follower.receive(SteppedNode.append(1, TWO, LogPosition.ZERO, 1, "a"));
             for (int i = 0; i < 20; i++) {
                 var followed = follower.read(() -> "first").thenAccept(read -> {
-                    var unused = follower.read(() -> "next");
+                    var _ = follower.read(() -> "next");
                 });
                 assertThat(followed).isNotDone();
             }
@@ -95,7 +95,7 @@ class CallbackRequestsTest {
     void goWithOthers() {
         List<Long> lengths = new ArrayList<>();
 
-        var unused = appendsOf(2, () -> {
+        var _ = appendsOf(2, () -> {
             node.agents.step("consensus");
             lengths.add(node.status().lastIndex());
         });
@@ -110,7 +110,7 @@ class CallbackRequestsTest {
         RunningNode running = node.running();
         node.agents.makeSlowToStop("apply"); // it is in the callback
 
-        var unused = appendsOf(1, () -> {
+        var _ = appendsOf(1, () -> {
             node.close();
             Proposal late = new Proposal(SteppedNode.bytes("late"));
             boolean reserved =

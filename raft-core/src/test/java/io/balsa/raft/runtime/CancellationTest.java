@@ -114,7 +114,7 @@ class CancellationTest {
     @DisplayName("aborts an export when cancelled")
     void export() {
         stepped.recorder.takesSnapshots = true;
-        var unused = stepped.lead().node.snapshots().trigger();
+        var _ = stepped.lead().node.snapshots().trigger();
         stepped.agents.runAll();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 

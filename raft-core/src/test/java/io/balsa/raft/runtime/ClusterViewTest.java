@@ -100,7 +100,7 @@ final class ClusterViewTest {
     void aJoiningNodeNeverReportsItsSeeds() {
         cluster.start(4);
         cluster.node(4).onClusterChange(views::add, Runnable::run);
-        var unused = cluster.node(leader).membership().addLearner(4, "n4");
+        var _ = cluster.node(leader).membership().addLearner(4, "n4");
         cluster.advance(Duration.ofSeconds(3));
 
         assertThat(views).isNotEmpty().allMatch(view -> view.membership().contains(NodeId.of(4)));

@@ -39,7 +39,7 @@ class CoveringSnapshotTest {
     void waits() {
         CompletableFuture<SnapshotInfo> first = behindAnOlderSnapshot();
         stepped.agents.runAll();
-        var unused = stepped.propose("b");
+        var _ = stepped.propose("b");
         stepped.agents.runAll();
 
         CompletableFuture<SnapshotInfo> second = snapshots.covering(next);

@@ -259,7 +259,7 @@ class DivergingStatesTest {
             snapshot(cluster, leader);
             cluster.lose(message -> message.to().equals(NodeId.of(follower.id)) || message instanceof TimeoutNow);
             cluster.fillUpTo(15);
-            var unused = cluster.propose();
+            var _ = cluster.propose();
             cluster.advance(LONG);
             cluster.lose(TimeoutNow.class::isInstance);
             cluster.advance(LONG);

@@ -99,7 +99,7 @@ class EndOfANodeTest {
             assertThat(blocked.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS))
                     .isTrue();
 
-            var unused = node.propose(bytes("fault"));
+            var _ = node.propose(bytes("fault"));
             Throwable cause = node.terminated()
                     .handle((nothing, failure) -> failure)
                     .get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);

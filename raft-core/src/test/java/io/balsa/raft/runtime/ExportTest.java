@@ -41,7 +41,7 @@ class ExportTest {
     void takeSnapshot() {
         node.recorder.takesSnapshots = true;
         node.receive(append(1, TWO, LogPosition.ZERO, 2, "a", "b"));
-        var unused = node.node.snapshots().trigger();
+        var _ = node.node.snapshots().trigger();
         node.agents.runAll();
     }
 
@@ -133,7 +133,7 @@ class ExportTest {
     @DisplayName("fails and leaves no file if the node stops during the export")
     void stopped(@TempDir Path folder) {
         node.receive(append(1, TWO, at(2, 1), 3, "long".repeat(200_000)));
-        var unused = node.node.snapshots().trigger();
+        var _ = node.node.snapshots().trigger();
         node.agents.runAll();
         CompletableFuture<SnapshotInfo> exported = node.node.snapshots().export(folder.resolve("exported"));
         node.agents.step("snapshot");

@@ -104,7 +104,7 @@ class FailedCommandsTest {
         cluster.advance(Duration.ofSeconds(1));
         if (fromSnapshot) {
             ALL.forEach(id -> {
-                var unused = cluster.node(id).snapshots().trigger();
+                var _ = cluster.node(id).snapshots().trigger();
             });
             cluster.settle();
             databases.clear();
@@ -206,7 +206,7 @@ class FailedCommandsTest {
     @CsvSource({"6, 0", "7, 1"})
     void theLeaderLogsASkipFromLevel7(int level, int records) {
         startAt(level);
-        var unused = cluster.propose(leader, "poison");
+        var _ = cluster.propose(leader, "poison");
         ApplyFailure failure = fatal();
 
         skip(failure, failure.term());
@@ -224,7 +224,7 @@ class FailedCommandsTest {
     @Test
     void aSkipIsLoggedEvenIfItsNodesStoppedFirstAndNeverApplyTheCommandAgain() {
         start();
-        var unused = proposeTogether("poison", "poison");
+        var _ = proposeTogether("poison", "poison");
         ApplyFailure first = fatal();
         skip(first, first.term());
         restartAll();
@@ -243,7 +243,7 @@ class FailedCommandsTest {
     void aSettingThatSkippedNothingIsNotLogged() {
         start();
         long applied = cluster.propose(leader, "5").join().index();
-        var unused = cluster.propose(leader, "poison");
+        var _ = cluster.propose(leader, "poison");
         ApplyFailure failure = fatal();
 
         String prefix = failure.history() + ":";
@@ -260,7 +260,7 @@ class FailedCommandsTest {
     void aNodeWhoseLogHasTheRecordSkipsWithoutTheSetting() {
         machines = id -> (BatchStateMachine) new SumDatabase()::apply;
         start();
-        var unused = proposeTogether("1", "poison", "2");
+        var _ = proposeTogether("1", "poison", "2");
         skip(fatal(), fatal().term());
         restartAll();
 
@@ -325,7 +325,7 @@ class FailedCommandsTest {
             }
         };
         start();
-        var unused = proposeTogether("1", "2", "poison", "4");
+        var _ = proposeTogether("1", "2", "poison", "4");
         ApplyFailure batch = fatal();
         assertThat(batch.lastIndex() - batch.firstIndex()).isEqualTo(3);
         assertThat(batch.skippable()).isFalse();

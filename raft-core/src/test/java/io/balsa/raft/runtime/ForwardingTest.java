@@ -141,7 +141,7 @@ class ForwardingTest {
         Duration attempt = Duration.ofMillis(800);
         NodeRuntime node = cluster.server(follower).node;
         cluster.loses = message -> message instanceof AppendEntries;
-        var unused = cluster.propose(follower, "x");
+        var _ = cluster.propose(follower, "x");
         cluster.advance(attempt);
         assertThat(NodeDoor.of(node).onlyAwaitsLeader(attempt.toNanos())).isTrue();
 
@@ -157,7 +157,7 @@ class ForwardingTest {
         Duration attempt = Duration.ofMillis(300);
         cluster.advance(Duration.ofSeconds(1));
         cluster.loses = message -> message instanceof AppendEntries;
-        var unused = cluster.propose(follower, "x");
+        var _ = cluster.propose(follower, "x");
 
         cluster.advance(attempt);
 
@@ -170,7 +170,7 @@ class ForwardingTest {
     void endsWithTheAttemptIfLost() {
         Duration attempt = Duration.ofMillis(800);
         cluster.loses = message -> message instanceof ForwardedProposal;
-        var unused = cluster.propose(follower, "x");
+        var _ = cluster.propose(follower, "x");
 
         cluster.advance(attempt);
 
@@ -189,7 +189,7 @@ class ForwardingTest {
         assertThat(done).isNotDone();
 
         List<String> read = new ArrayList<>();
-        var unused = done.thenCompose(applied ->
+        var _ = done.thenCompose(applied ->
                         cluster.server(follower).node.read(ReadPolicy.LOCAL, () -> cluster.applied(follower)))
                 .thenAccept(read::addAll);
         cluster.loses = message -> false;
@@ -327,7 +327,7 @@ class ForwardingTest {
     @DisplayName(
             "is appended after more restarts than the leader remembers, unlike a duplicate from a forgotten process")
     void survivesManyRestarts() {
-        var unused = cluster.propose(follower, "first");
+        var _ = cluster.propose(follower, "first");
         ForwardedProposal delayed = passedOn();
         for (long process = 1; process <= 1100; process++) {
             ForwardId id = new ForwardId(process, delayed.id().number() + process);
@@ -352,7 +352,7 @@ class ForwardingTest {
     @Test
     @DisplayName("is not appended by a later leader, or by the same server in a later term, if it arrives late")
     void comesLate() {
-        var unused = cluster.propose(follower, "x");
+        var _ = cluster.propose(follower, "x");
         ForwardedProposal late = passedOn();
         CompletableFuture<?> handedOver = cluster.server(leader).node.transferLeadership(follower);
         cluster.advance(Duration.ofSeconds(1));
@@ -389,7 +389,7 @@ class ForwardingTest {
     @DisplayName("is reported as unknown, not refused, by a restarted server that may have appended it")
     void leaderIsRestarted() {
         cluster.loses = ForwardedResult.class::isInstance;
-        var unused = cluster.propose(follower, "x");
+        var _ = cluster.propose(follower, "x");
         ForwardedProposal frame = passedOn();
         cluster.stop(leader);
         cluster.start(leader);
@@ -404,7 +404,7 @@ class ForwardingTest {
     @DisplayName("is reported as unknown, not refused, by a wiped server that may have appended it")
     void leaderIsWiped() {
         cluster.loses = ForwardedResult.class::isInstance;
-        var unused = cluster.propose(follower, "x");
+        var _ = cluster.propose(follower, "x");
         ForwardedProposal frame = passedOn();
         cluster.stop(leader);
         cluster.wipe(leader);
@@ -424,7 +424,7 @@ class ForwardingTest {
     void overloaded() {
         cluster.loses = message -> message instanceof AppendEntries;
         for (int i = 0; i < 3; i++) {
-            var unused = cluster.server(leader).node.propose(bytes(200));
+            var _ = cluster.server(leader).node.propose(bytes(200));
         }
         cluster.settle();
 
@@ -478,7 +478,7 @@ class ForwardingTest {
     @DisplayName("is refused if the leader hands over for longer than an election timeout")
     void transfer() {
         cluster.loses = AppendEntries.class::isInstance;
-        var unused = cluster.server(leader).node.membership().remove(leader); // cannot commit
+        var _ = cluster.server(leader).node.membership().remove(leader); // cannot commit
         cluster.settle();
         CompletableFuture<Applied> refused = cluster.propose(follower, "x");
         cluster.advance(Duration.ofMillis(950));

@@ -34,7 +34,7 @@ final class HandoverTimeTest {
     void aTransferLosesNoTime() {
         long now = idleWithDeadline();
 
-        var unused = cluster.node(leader).transferLeadership();
+        var _ = cluster.node(leader).transferLeadership();
 
         assertThat(successorsTime()).isEqualTo(now);
     }
@@ -43,7 +43,7 @@ final class HandoverTimeTest {
     void theLeadersRemovalLosesNoTime() {
         long now = idleWithDeadline();
 
-        var unused = cluster.node(leader).membership().remove(leader);
+        var _ = cluster.node(leader).membership().remove(leader);
 
         assertThat(successorsTime()).isEqualTo(now);
     }
@@ -52,7 +52,7 @@ final class HandoverTimeTest {
     void anAutomaticHandoverLosesNoTime() {
         long now = idleWithDeadline();
 
-        var unused = cluster.node(leader).membership().setPriority(follower, 9);
+        var _ = cluster.node(leader).membership().setPriority(follower, 9);
         for (int i = 0; i < 1000 && cluster.node(leader).status().isLeader(); i++) {
             cluster.advance(TICK);
             now += TICK.toMillis();
@@ -75,7 +75,7 @@ final class HandoverTimeTest {
     void withoutADeadlineNothingIsRecorded() {
         cluster.advance(IDLE);
 
-        var unused = cluster.node(leader).transferLeadership();
+        var _ = cluster.node(leader).transferLeadership();
 
         assertThat(successorsTime()).isZero();
     }
@@ -104,7 +104,7 @@ final class HandoverTimeTest {
     void aRefusedEntryDelaysNoClose() {
         idleWithDeadline();
         cluster.loses = TimeoutNow.class::isInstance;
-        var unused = cluster.node(leader).transferLeadership();
+        var _ = cluster.node(leader).transferLeadership();
 
         cluster.advance(Duration.ofMillis(200));
 

@@ -65,7 +65,7 @@ class HealthTest {
 
     private void commit(int commands) {
         for (int i = 0; i < commands; i++) {
-            var unused = stepped.propose("a");
+            var _ = stepped.propose("a");
         }
         stepped.agents.runAll();
         stepped.acknowledge();
@@ -242,7 +242,7 @@ class HealthTest {
     void blockedExport() {
         stepped.recorder.takesSnapshots = true;
 
-        var unused = node.snapshots()
+        var _ = node.snapshots()
                 .trigger()
                 .thenCompose(taken -> node.snapshots().export(new ByteArrayOutputStream() {
                     @Override

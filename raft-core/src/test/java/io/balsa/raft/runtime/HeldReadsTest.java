@@ -152,7 +152,7 @@ final class HeldReadsTest {
     void aRemovedLeaderHoldsNoRead() {
         start(config);
 
-        var unused = cluster.node(leader).membership().remove(leader);
+        var _ = cluster.node(leader).membership().remove(leader);
         cluster.advance(MOMENT);
 
         assertHasNoLeader(read(leader));
@@ -193,7 +193,7 @@ final class HeldReadsTest {
         beginElection(leader, successor);
         CompletableFuture<Long> read = read(third);
 
-        var unused = cluster.server(third).node.finishOwnCommands();
+        var _ = cluster.server(third).node.finishOwnCommands();
         cluster.settle();
 
         assertHasNoLeader(read);
@@ -233,7 +233,7 @@ final class HeldReadsTest {
     }
 
     private void transfer(long from, long to) {
-        var unused = cluster.node(from).transferLeadership(to);
+        var _ = cluster.node(from).transferLeadership(to);
         cluster.settle();
     }
 

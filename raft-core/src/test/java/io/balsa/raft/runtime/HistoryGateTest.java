@@ -119,7 +119,7 @@ final class HistoryGateTest {
                 .lead()
                 .close();
         try (SteppedNode upgraded = new SteppedNode(2, store, SupportedLevels.DEFAULT, Command::data).start()) {
-            var unused = upgraded.lead().node.features().activate(new Levels(2, 1));
+            var _ = upgraded.lead().node.features().activate(new Levels(2, 1));
             upgraded.agents.runAll();
             History abandoned = new History(7, /* upgraded= */ true, List.of());
             Stamp peer = new Stamp(

@@ -103,7 +103,7 @@ class ImpairmentsTest {
         cluster.advance(Duration.ofSeconds(2));
         diverging.addAll(List.of(leader, followers.get(1)));
 
-        var unused = cluster.propose(leader, "b");
+        var _ = cluster.propose(leader, "b");
         cluster.advance(Duration.ofSeconds(10));
 
         assertThat(cluster.awaitLeader()).isIn(followers.subList(2, 6));
@@ -174,7 +174,7 @@ class ImpairmentsTest {
                 .filter(id -> id != leader)
                 .forEach(id -> cluster.server(id).agents.block("log"));
 
-        var unused = cluster.propose(leader, "a");
+        var _ = cluster.propose(leader, "a");
         cluster.advance(Duration.ofSeconds(20));
 
         assertThat(cluster.node(leader).status().isLeader()).isTrue();
@@ -190,7 +190,7 @@ class ImpairmentsTest {
         };
         switch (row) {
             case APPLY_STALLED -> {
-                var unused = cluster.node(id).read(ReadPolicy.LOCAL, () -> inside(agents, "apply", observe));
+                var _ = cluster.node(id).read(ReadPolicy.LOCAL, () -> inside(agents, "apply", observe));
                 cluster.settle();
             }
             case LOAD_STALLED -> {
@@ -200,7 +200,7 @@ class ImpairmentsTest {
             }
             default -> {
                 cause(row, id);
-                var unused = cluster.propose(leader, "a");
+                var _ = cluster.propose(leader, "a");
                 observe.run();
             }
         }
@@ -214,7 +214,7 @@ class ImpairmentsTest {
             case QUARANTINED -> diverging.add(id);
             case READS_UNCONFIRMED -> {
                 cluster.loses = ReadRequest.class::isInstance;
-                var unused = cluster.node(id).readIndex();
+                var _ = cluster.node(id).readIndex();
             }
             default -> throw new IllegalArgumentException(row.name());
         }

@@ -33,7 +33,7 @@ final class LateVoteTest {
         cluster.advance(Duration.ofSeconds(1));
         assertThat(cluster.propose(leader, "acknowledged")).isCompleted();
         cluster.loses = RequestVoteReply.class::isInstance;
-        var unused = cluster.node(leader).transferLeadership(candidate);
+        var _ = cluster.node(leader).transferLeadership(candidate);
         awaitCampaign();
         term = cluster.node(candidate).status().term();
         votes = List.copyOf(cluster.lost);

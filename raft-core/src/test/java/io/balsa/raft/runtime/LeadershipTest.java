@@ -84,7 +84,7 @@ final class LeadershipTest {
                         .build()) {
             node.onLeadership(listener, Runnable::run);
             node.onLeadership(gained -> {
-                var unused = node.propose(bytes("x"));
+                var _ = node.propose(bytes("x"));
             });
 
             node.start();
@@ -176,7 +176,7 @@ final class LeadershipTest {
     }
 
     private void transfer(long from, long to) {
-        var unused = cluster.node(from).transferLeadership(to);
+        var _ = cluster.node(from).transferLeadership(to);
         cluster.advance(Duration.ofMillis(200));
         assertThat(cluster.node(to).status().isLeader()).isTrue();
     }

@@ -213,7 +213,7 @@ class LeaseReadsTest {
         publish();
         leader.agents.block("apply");
         for (int i = 0; i < 3; i++) {
-            var unused = leader.propose("command");
+            var _ = leader.propose("command");
             leader.agents.runAll();
             leader.acknowledge();
         }
@@ -261,7 +261,7 @@ class LeaseReadsTest {
             }
         };
 
-        var unused = leader.node.transferLeadership(2);
+        var _ = leader.node.transferLeadership(2);
         answer();
 
         assertThat(skipped).containsExactly(false);

@@ -164,7 +164,7 @@ class LevelTrialTest {
     void aLeaderThatClosesDuringTheTrialRecordsNoTime() {
         assertThat(cluster.propose(leader, "1")).isCompleted();
         cluster.advance(Duration.ofMillis(3500));
-        var unused = activate();
+        var _ = activate();
         long lastIndex = cluster.node(leader).status().lastIndex();
 
         CompletableFuture<Void> finished = cluster.server(leader).node.finishLogTime();

@@ -266,7 +266,7 @@ final class LogTimeTest {
                 .start()
                 .elect();
         acknowledge();
-        var unused = server.propose("20");
+        var _ = server.propose("20");
         server.agents.runAll();
         acknowledge();
         long lastIndex = server.status().lastIndex();
@@ -284,7 +284,7 @@ final class LogTimeTest {
         apply("5000");
         pass(700);
         long before = apply("");
-        var unused = server.node.snapshots().covering(server.status().commitIndex());
+        var _ = server.node.snapshots().covering(server.status().commitIndex());
         server.agents.runAll();
         server.close();
 
@@ -311,7 +311,7 @@ final class LogTimeTest {
         assertThat(alarms.advances).isEmpty();
         assertThat(server.node.health().has(RaftHealth.Kind.TIME_INACTIVE)).isTrue();
 
-        var unused = server.node.features().activate(new Levels(3, 1));
+        var _ = server.node.features().activate(new Levels(3, 1));
         server.agents.runAll();
         assertThat(server.node.health().problems()).isEmpty();
         pass(99);

@@ -178,7 +178,7 @@ class NobodyWaitsForEverTest {
         List<Boolean> answered = new ArrayList<>();
         CompletableFuture<?> first = node.transferLeadership(7);
         CompletableFuture<?> second = node.transferLeadership(8);
-        var unused = first.whenComplete((nothing, failure) -> {
+        var _ = first.whenComplete((nothing, failure) -> {
             node.close();
             answered.add(second.isDone());
         });

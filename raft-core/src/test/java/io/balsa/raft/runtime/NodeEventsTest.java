@@ -187,7 +187,7 @@ class NodeEventsTest {
                         .build()) {
             node.start();
             get(node.awaitLeader());
-            var unused = node.propose(bytes("x"));
+            var _ = node.propose(bytes("x"));
             awaitAll(EventType.ERROR);
         }
         awaitAll(EventType.NODE_STOPPED);

@@ -562,7 +562,7 @@ class OverloadTest {
         run(500, 0);
         cluster.loses = message -> message instanceof AppendEntries;
 
-        var unused = cluster.node(leader).transferLeadership(follower());
+        var _ = cluster.node(leader).transferLeadership(follower());
         run(6000, 0);
 
         assertThat(cluster.node(follower()).status().isLeader()).isTrue();
@@ -645,7 +645,7 @@ class OverloadTest {
         long sentMillis = nowMillis;
         for (int i = 0; i < count; i++) {
             CompletableFuture<Applied> write = cluster.node(id).propose(bytes("w"));
-            var unused = write.thenRun(() -> slowestMillis = Math.max(slowestMillis, nowMillis - sentMillis));
+            var _ = write.thenRun(() -> slowestMillis = Math.max(slowestMillis, nowMillis - sentMillis));
             writes.add(write);
         }
     }

@@ -122,7 +122,7 @@ class OversizedCommandsTest {
     void acknowledgementsOvertakeALongForwardedCommandUntilItHasEnded() {
         long follower = cluster.follower();
         cluster.loses = ForwardedProposal.class::isInstance;
-        var unused = propose(follower, LARGE);
+        var _ = propose(follower, LARGE);
 
         assertThat(laneOfNextAcknowledgement(follower)).isEqualTo(Lane.URGENT);
         cluster.advance(Duration.ofSeconds(15));

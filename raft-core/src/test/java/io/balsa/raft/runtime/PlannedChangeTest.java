@@ -59,7 +59,7 @@ class PlannedChangeTest {
     /** Begins a transfer whose TimeoutNow is delayed, so that the leader refuses commands. */
     private void beginTransfer() {
         cluster.loses = cluster.loses.or(TimeoutNow.class::isInstance);
-        var unused = cluster.node(leader).transferLeadership(successor);
+        var _ = cluster.node(leader).transferLeadership(successor);
         cluster.settle();
     }
 
@@ -99,7 +99,7 @@ class PlannedChangeTest {
     @DisplayName("a removed leader refuses commands at once, so that its clients move on")
     void removedLeaderHoldsNothing() {
         start();
-        var unused = cluster.node(leader).membership().remove(leader);
+        var _ = cluster.node(leader).membership().remove(leader);
         cluster.advance(MOMENT);
 
         assertThat(cluster.propose(leader, "x")).isCompletedExceptionally();
@@ -111,7 +111,7 @@ class PlannedChangeTest {
         start();
         cluster.loses = ForwardedResult.class::isInstance;
         CompletableFuture<Applied> done = cluster.propose(third, "x");
-        var unused = cluster.node(leader).membership().remove(leader);
+        var _ = cluster.node(leader).membership().remove(leader);
         cluster.advance(MOMENT);
         assertThat(cluster.node(third).status().leader().orElseThrow().id()).isNotEqualTo(NodeId.of(leader));
 
@@ -181,7 +181,7 @@ class PlannedChangeTest {
         beginTransfer();
         CompletableFuture<Applied> refused = cluster.propose(third, "refused");
         cluster.advance(Duration.ofMillis(1100)); // the transfer fails
-        var unused = cluster.propose(third, "later");
+        var _ = cluster.propose(third, "later");
         cluster.lost.removeIf(frame -> MessageCodec.decode(frame.joined()) instanceof TimeoutNow);
 
         deliverDelayed();
@@ -226,7 +226,7 @@ class PlannedChangeTest {
         start();
         long term = cluster.node(leader).status().term();
         beginTransfer();
-        var unused = cluster.propose(third, "x");
+        var _ = cluster.propose(third, "x");
         CompletableFuture<Applied> fenced = cluster.node(third).proposeInTerm(term, bytes("fenced"));
         cluster.settle();
 
@@ -317,7 +317,7 @@ class PlannedChangeTest {
         start();
         cluster.server(leader).agents.block("apply");
         CompletableFuture<Applied> done = cluster.propose(third, "x");
-        var unused = cluster.node(leader).transferLeadership(successor);
+        var _ = cluster.node(leader).transferLeadership(successor);
         cluster.settle();
         CompletableFuture<Void> finished = cluster.server(leader).node.finishPeersCommands();
         cluster.advance(Duration.ofMillis(1500));

@@ -94,7 +94,7 @@ class PreferredLeaderTest {
         start(true, 9, 5);
 
         for (int i = 0; i < 5; i++) {
-            var unused = cluster.node(1).transferLeadership(2);
+            var _ = cluster.node(1).transferLeadership(2);
             advance(2);
             cluster.stop(1);
             advance(2);
@@ -110,7 +110,7 @@ class PreferredLeaderTest {
     @Test
     void aSlowCommandOnAllNodesDoesNotKeepTheLeadershipAway() {
         start(true, 9, 5);
-        var unused = cluster.node(1).transferLeadership(2);
+        var _ = cluster.node(1).transferLeadership(2);
         advance(1);
 
         for (int i = 0; i < 3; i++) {
@@ -124,7 +124,7 @@ class PreferredLeaderTest {
     @Test
     void aVoterThatAloneKeepsFallingBehindIsNotAsked() {
         start(true, 9, 5);
-        var unused = cluster.node(1).transferLeadership(2);
+        var _ = cluster.node(1).transferLeadership(2);
         advance(1);
         long term = term();
 
@@ -155,7 +155,7 @@ class PreferredLeaderTest {
     /** Proposes a command that takes these servers this many seconds. */
     private void stall(long leader, int seconds, long... ids) {
         LongStream.of(ids).forEach(id -> cluster.server(id).agents.block("apply"));
-        var unused = cluster.propose(leader, "slow");
+        var _ = cluster.propose(leader, "slow");
         advance(seconds);
         LongStream.of(ids).forEach(id -> cluster.server(id).agents.unblock("apply"));
     }
@@ -169,7 +169,7 @@ class PreferredLeaderTest {
         assertThat(cluster.propose(leader, "a")).isCompleted();
         advance(2);
 
-        var unused = cluster.node(leader).membership().setPriority(follower, 9);
+        var _ = cluster.node(leader).membership().setPriority(follower, 9);
         advance(30);
         assertThat(cluster.sent(TimeoutNow.class)).isEmpty();
         cluster.server(follower).agents.unblock("apply");
@@ -184,7 +184,7 @@ class PreferredLeaderTest {
         start(true, 0, 0);
         long leader = cluster.awaitLeader();
         cluster.loses = TimeoutNow.class::isInstance;
-        var unused = cluster.node(leader).membership().setPriority(cluster.follower(), 9);
+        var _ = cluster.node(leader).membership().setPriority(cluster.follower(), 9);
 
         int refused = 0;
         for (int second = 0; second < 300; second++) {

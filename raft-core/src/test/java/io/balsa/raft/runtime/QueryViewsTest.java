@@ -123,7 +123,7 @@ final class QueryViewsTest {
     void queryWaitsForAViewThatContainsItsReadIndex(ReadPolicy policy) {
         assertThat(answer(leader, policy)).isCompletedWithValue(1L);
         cluster.server(leader).agents.block("apply");
-        var unused = cluster.propose(leader, "2");
+        var _ = cluster.propose(leader, "2");
 
         CompletableFuture<Long> read = answer(leader, policy);
 
@@ -215,7 +215,7 @@ final class QueryViewsTest {
         database(follower).duringNextQuery = () -> {
             cluster.loses = message -> message.to().value() == follower;
             add(2);
-            var unused = cluster.server(leader).node.compact();
+            var _ = cluster.server(leader).node.compact();
             cluster.settle();
             cluster.loses = message -> false;
             cluster.advance(Duration.ofSeconds(2));
@@ -280,7 +280,7 @@ final class QueryViewsTest {
             reads.forEach(read -> doneAtClose.add(read.isDone()));
         };
 
-        var unused = served(leader, reads.get(0));
+        var _ = served(leader, reads.get(0));
 
         assertThat(doneAtClose).containsExactly(true, true);
         reads.forEach(read -> assertThat(failureOf(read)).hasCauseInstanceOf(NodeStoppedException.class));

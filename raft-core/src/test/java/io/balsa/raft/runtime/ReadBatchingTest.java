@@ -67,7 +67,7 @@ class ReadBatchingTest {
     @Test
     @DisplayName("wait at most a millisecond, for which the agent wakes up")
     void doNotWaitForLong() {
-        var unused = follower.read(() -> "late");
+        var _ = follower.read(() -> "late");
         follower.agents.step("consensus");
 
         follower.pause(Duration.ofNanos(999_999));

@@ -78,7 +78,7 @@ class RollbackTest {
 
     private void write(int count, String command) {
         for (int i = 0; i < count; i++) {
-            var unused = cluster.propose(cluster.awaitLeader(), command);
+            var _ = cluster.propose(cluster.awaitLeader(), command);
         }
         cluster.advance(WHILE);
     }
@@ -140,7 +140,7 @@ class RollbackTest {
     void aLongerConflictingTailIsReplaced(int laterWrites, boolean compacted) {
         cluster.loses = message -> message.from().value() == first;
         for (int i = 0; i < 20; i++) {
-            var unused = cluster.propose(first, "never committed");
+            var _ = cluster.propose(first, "never committed");
         }
         cluster.advance(Duration.ofMillis(200));
         MemoryStorage image = image(first);

@@ -312,6 +312,6 @@ final class RoutineCyclesTest {
 
     /** Proposes at the leader, for a test that does not look at the result. */
     private void submit(String command) {
-        var unused = cluster.propose(leader, command);
+        var _ = cluster.propose(leader, command);
     }
 }

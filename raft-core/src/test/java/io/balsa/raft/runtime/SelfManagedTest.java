@@ -374,7 +374,7 @@ final class SelfManagedTest {
         for (long id = 1; id <= 3; id++) {
             change = change.remove(NodeId.of(id)).promote(NodeId.of(id + 3));
         }
-        var unused = cluster.node(leader).membership().change(change);
+        var _ = cluster.node(leader).membership().change(change);
         cluster.advance(A_WHILE);
         List.of(1L, 2L, 3L).forEach(this::wipe);
     }
@@ -618,7 +618,7 @@ final class SelfManagedTest {
 
         cluster.start(4);
         cluster.advance(A_WHILE);
-        var unused = cluster.node(leader).membership().resumePolicy();
+        var _ = cluster.node(leader).membership().resumePolicy();
         cluster.advance(A_WHILE);
 
         assertThat(ids(membership(leader).learners())).containsExactly(4L);
@@ -713,7 +713,7 @@ final class SelfManagedTest {
         long leader = start(4);
         long demoted = demotesLeader ? leader : voterAfter(leader);
 
-        var unused = cluster.node(leader).membership().demote(demoted);
+        var _ = cluster.node(leader).membership().demote(demoted);
         cluster.advance(REPLACE_AFTER);
 
         assertThat(ids(membership(4).learners())).containsExactly(demoted);
@@ -724,7 +724,7 @@ final class SelfManagedTest {
         long leader = start();
         long removed = voterAfter(leader);
         wipe(removed);
-        var unused = cluster.node(leader).membership().remove(removed);
+        var _ = cluster.node(leader).membership().remove(removed);
         var unusedToo = cluster.node(leader).membership().pausePolicy();
         cluster.advance(A_WHILE);
 
@@ -747,7 +747,7 @@ final class SelfManagedTest {
         assertThat(ids(membership(leader).voters())).containsExactly(1L, 2L, 3L);
         assertThat(problems(leader, Kind.POLICY_PENDING)).anyMatch(sentence -> sentence.contains("operator's change"));
 
-        var unused = cluster.node(leader).membership().remove(9);
+        var _ = cluster.node(leader).membership().remove(9);
         cluster.advance(A_WHILE);
         assertThat(ids(membership(leader).voters())).contains(4L).hasSize(3);
     }

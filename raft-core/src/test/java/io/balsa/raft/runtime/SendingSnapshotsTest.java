@@ -51,7 +51,7 @@ class SendingSnapshotsTest {
     }
 
     private void commit() {
-        var unused = leader.node.propose(bytes(1000));
+        var _ = leader.node.propose(bytes(1000));
         leader.agents.runAll();
         leader.acknowledge();
     }

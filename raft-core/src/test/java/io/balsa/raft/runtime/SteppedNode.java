@@ -308,7 +308,7 @@ public final class SteppedNode implements AutoCloseable {
     /** Applies 200 commands, after which a leader appends that many at once. */
     void warmUp() {
         for (int i = 0; i < 200; i++) {
-            var unused = propose("warm-up");
+            var _ = propose("warm-up");
             agents.runAll();
             acknowledge();
         }

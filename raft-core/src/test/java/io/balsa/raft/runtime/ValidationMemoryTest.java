@@ -155,7 +155,7 @@ final class ValidationMemoryTest {
         CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
         cluster.validators.put(leader, command -> mayEnd.join());
         try {
-            var unused = cluster.node(follower).propose(new byte[LARGE_BYTES]);
+            var _ = cluster.node(follower).propose(new byte[LARGE_BYTES]);
             cluster.settle();
 
             cluster.loses = message -> true;

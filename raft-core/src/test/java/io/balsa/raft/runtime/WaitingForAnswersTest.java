@@ -34,7 +34,7 @@ class WaitingForAnswersTest {
     void begin() {
         node.start().lead();
         node.trace.clear();
-        var unused = node.propose("a");
+        var _ = node.propose("a");
         write(WRITE);
     }
 
@@ -77,12 +77,12 @@ class WaitingForAnswersTest {
         node.warmUp();
         for (int i = 0; i < 100; i++) {
             var followed = node.propose("command").thenAccept(applied -> {
-                var unused = node.propose("next");
+                var _ = node.propose("next");
             });
             assertThat(followed).isNotDone();
         }
         write(WRITE);
-        var unused = ask("b");
+        var _ = ask("b");
 
         node.agents.makeEager("consensus"); // as if it were awake before the next answer is given
         node.acknowledge();
@@ -93,7 +93,7 @@ class WaitingForAnswersTest {
     private void commitSixteen() {
         node.acknowledge();
         for (int i = 0; i < 16; i++) {
-            var unused = node.propose("command");
+            var _ = node.propose("command");
         }
         write(WRITE);
         node.acknowledge();
@@ -106,7 +106,7 @@ class WaitingForAnswersTest {
         commitSixteen();
         for (int i = 0; i < 14; i++) {
             assertThat(appends()).isEmpty();
-            var unused = ask("next");
+            var _ = ask("next");
         }
 
         assertThat(appends()).containsExactly("append 19..32");
@@ -116,7 +116,7 @@ class WaitingForAnswersTest {
     @DisplayName("waits only briefly for callers that do not return")
     void refillEnds() {
         commitSixteen();
-        var unused = ask("next");
+        var _ = ask("next");
         Duration allowance = Duration.ofNanos(14 * 20_000);
         assertThat(node.agents.nanosToDeadline("consensus")).isEqualTo(allowance.toNanos());
 
@@ -131,7 +131,7 @@ class WaitingForAnswersTest {
         commitSixteen();
         node.pause(Duration.ofMillis(2));
 
-        var unused = ask("next");
+        var _ = ask("next");
 
         assertThat(appends()).containsExactly("append 19..19");
     }
@@ -139,7 +139,7 @@ class WaitingForAnswersTest {
     @Test
     @DisplayName("waits no longer than two disk writes take")
     void notForTooLong() {
-        var unused = ask("b");
+        var _ = ask("b");
         long sleeps = node.agents.nanosToDeadline("consensus");
         node.advance(WRITE);
         List<String> before = appends();
@@ -161,7 +161,7 @@ class WaitingForAnswersTest {
         for (int i = 0; i < commands; i++) {
             node.pause(roundTrip);
             node.acknowledge();
-            var unused = node.propose("command");
+            var _ = node.propose("command");
             write(WRITE);
         }
         node.trace.clear();
@@ -190,7 +190,7 @@ class WaitingForAnswersTest {
         heartbeatWithRoundTrip(Duration.ofMillis(5));
         commitWithRoundTrip(20, Duration.ofMillis(5));
 
-        var unused = ask("b");
+        var _ = ask("b");
 
         assertThat(appends()).isEmpty();
     }
@@ -203,7 +203,7 @@ class WaitingForAnswersTest {
         heartbeatWithRoundTrip(Duration.ofMillis(1));
         commitWithRoundTrip(8, Duration.ofMillis(1));
 
-        var unused = ask("b");
+        var _ = ask("b");
 
         assertThat(appends()).isEmpty();
     }
@@ -241,7 +241,7 @@ class WaitingForAnswersTest {
     void switchedOff() {
         node.node.batching(new BatchConfig(1, 1, Duration.ZERO));
 
-        var unused = ask("b");
+        var _ = ask("b");
 
         assertThat(appends()).containsExactly("append 2..2", "append 3..3");
     }
@@ -251,7 +251,7 @@ class WaitingForAnswersTest {
     void withDelay() {
         node.node.batching(new BatchConfig(10, 1000, Duration.ofMillis(20)));
 
-        var unused = ask("b");
+        var _ = ask("b");
         node.acknowledge();
         long sleeps = node.agents.nanosToDeadline("consensus");
         List<String> before = appends();
@@ -278,7 +278,7 @@ class WaitingForAnswersTest {
     void transfer() {
         CompletableFuture<Applied> waiting = ask("b");
 
-        var unused = node.node.transferLeadership(2);
+        var _ = node.node.transferLeadership(2);
         node.agents.runAll();
         node.acknowledge();
 

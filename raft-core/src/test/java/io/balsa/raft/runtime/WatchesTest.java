@@ -70,7 +70,7 @@ class WatchesTest {
         TEXT.client(node).watch(query).subscribe(new Flow.Subscriber<>() {
             @Override
             public void onSubscribe(Flow.Subscription subscription) {
-                var unused = error.whenComplete((value, failure) -> subscription.cancel());
+                var _ = error.whenComplete((value, failure) -> subscription.cancel());
                 subscription.request(Long.MAX_VALUE);
             }
 
@@ -207,7 +207,7 @@ class WatchesTest {
         CompletableFuture<Void> gate = new CompletableFuture<>();
         List<String> slow = new CopyOnWriteArrayList<>();
         List<String> fast = new CopyOnWriteArrayList<>();
-        var unused = subscribe(node, "q", value -> {
+        var _ = subscribe(node, "q", value -> {
             slow.add(value);
             gate.join();
         });

@@ -101,7 +101,7 @@ class WitnessDiskTest {
         assertThat(cluster.problems(leader, Kind.PEER_LAGS)).noneMatch(problem -> problem.contains("refusing"));
         starve(follower);
         for (int i = 0; i <= 2 * WINDOW_COMMANDS; i++) {
-            var unused = write();
+            var _ = write();
         }
 
         assertRefused(write(), Reason.DISK_FULL);

@@ -217,7 +217,7 @@ class WitnessMembershipTest {
         for (int i = 0; i < 8; i++) {
             List<Frame> delayed = List.copyOf(cluster.stepped.lost);
             cluster.stepped.lost.clear();
-            var unused = cluster.stepped.propose(leader, "load");
+            var _ = cluster.stepped.propose(leader, "load");
             delayed.forEach(cluster.stepped::deliver);
         }
 
@@ -234,7 +234,7 @@ class WitnessMembershipTest {
         cluster.stepped.loses = message ->
                 message instanceof AppendEntriesAccepted && message.from().value() != near;
         cluster.write(1);
-        var unused = admin().change(swap(near));
+        var _ = admin().change(swap(near));
         cluster.stepped.settle();
 
         var held = cluster.stepped.propose(leader, "held");

@@ -60,7 +60,7 @@ class WitnessTest {
     @Test
     void theWitnessFeedsTheSurvivorAndHandsOverWithoutTellingItsListeners() {
         List<Long> gained = new ArrayList<>();
-        var unused = cluster.node(WITNESS).onLeadership(listenerOf(gained), Runnable::run);
+        var _ = cluster.node(WITNESS).onLeadership(listenerOf(gained), Runnable::run);
         cluster.stepped.stop(follower);
         cluster.write(50);
         cluster.advance(5);

@@ -97,7 +97,7 @@ class WriteComparisonTest {
 
         @Override
         protected void expire() {
-            var unused = execute(other.get("later").orElseThrow());
+            var _ = execute(other.get("later").orElseThrow());
             other.remove("later");
         }
 
@@ -436,7 +436,7 @@ class WriteComparisonTest {
 
         long written = ChangeScope.withoutNode(() -> {
             ChangeScope.current().setWritesCompared(true);
-            var unused = machine.execute("some-key=a-longer-value #7=x other.b={\"x\":null} -old");
+            var _ = machine.execute("some-key=a-longer-value #7=x other.b={\"x\":null} -old");
             return ChangeScope.current().takeWrites();
         });
 

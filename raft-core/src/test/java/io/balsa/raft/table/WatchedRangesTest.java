@@ -85,7 +85,7 @@ class WatchedRangesTest {
     @DisplayName("cost a write few comparisons, although they were added in order")
     void logarithmic() {
         for (int id = 0; id < 10_000; id++) {
-            var unused = add(id, KeyRange.only(new Cell(2 * id)));
+            var _ = add(id, KeyRange.only(new Cell(2 * id)));
         }
         comparisons = 0;
 

@@ -138,7 +138,7 @@ final class FollowLifecycleTest {
         var following = follow(client);
         await().until(() -> !seen.isEmpty());
 
-        var unused = client.propose(13L);
+        var _ = client.propose(13L);
 
         assertThatThrownBy(following::get).hasCauseInstanceOf(NodeStoppedException.class);
         await().untilAsserted(() ->

@@ -101,7 +101,7 @@ class IndexMistakesTest {
         ByLevel written = new ByLevel();
         ByLevel restored = new ByLevel();
 
-        var unused = Call.ofCommand(5).run(() -> written.rows.put(1L, 0L));
+        var _ = Call.ofCommand(5).run(() -> written.rows.put(1L, 0L));
         byte[] snapshot = saved(written);
         Call outer = Call.of(Call.Kind.RESTORE, ValueFormat.at(6), 1).enter();
         try {

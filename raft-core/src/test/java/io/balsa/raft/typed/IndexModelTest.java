@@ -98,7 +98,7 @@ class IndexModelTest {
 
         void command(Runnable body) {
             action = body;
-            var unused = apply(new Command(1, 1, ByteBuffer.allocate(0)));
+            var _ = apply(new Command(1, 1, ByteBuffer.allocate(0)));
         }
 
         @Override

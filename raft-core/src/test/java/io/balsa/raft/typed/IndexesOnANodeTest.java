@@ -158,7 +158,7 @@ class IndexesOnANodeTest {
     void commandThatReadsTheBlockedIndexStopsTheNodeAndACorrectedBuildReplaysIt() {
         propose(own -> own.rows.put(4L, 0L)).join();
 
-        var unused = propose(
+        var _ = propose(
                 own -> own.rows.put(5L, own.byValue.first().orElseThrow().getKey()));
 
         assertThatThrownBy(node.terminated()::join).hasStackTraceContaining("has no key for row 4");
@@ -175,7 +175,7 @@ class IndexesOnANodeTest {
 
     @Test
     void waitingReaderSeesTheIndexAndTheRowsFromBetweenTwoCommands() {
-        var unused = propose(own -> {
+        var _ = propose(own -> {
             own.rows.remove(1L);
             awaitStep(1);
         });

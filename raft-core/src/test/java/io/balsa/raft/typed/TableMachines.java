@@ -110,7 +110,7 @@ final class TableMachines {
     /** Each part's bytes in hexadecimal. */
     static Map<String, String> parts(StateContents contents) throws IOException {
         Map<String, ByteArrayOutputStream> streams = new TreeMap<>();
-        contents.writeTo(name -> streams.computeIfAbsent(name, unused -> new ByteArrayOutputStream()));
+        contents.writeTo(name -> streams.computeIfAbsent(name, _ -> new ByteArrayOutputStream()));
         Map<String, String> parts = new TreeMap<>();
         streams.forEach((name, out) -> parts.put(name, HexFormat.of().formatHex(out.toByteArray())));
         return parts;

@@ -59,7 +59,7 @@ class TableModelTest {
     void tableAgreesWithTheModel(long seed, int level, int keyCount) throws IOException {
         random = new SplittableRandom(seed);
         keys = keyCount;
-        apply(level, () -> random.ints(2L * keys).forEach(unused -> write()));
+        apply(level, () -> random.ints(2L * keys).forEach(_ -> write()));
 
         for (int command = 0; command < 150; command++) {
             if (random.nextInt(10) == 0) {
@@ -103,7 +103,7 @@ class TableModelTest {
 
     private void steps() {
         if (random.nextInt(30) == 0) {
-            random.ints(25_000).forEach(unused -> write()); // so many that a capture replaces their undo steps
+            random.ints(25_000).forEach(_ -> write()); // so many that a capture replaces their undo steps
         }
         for (int step = random.nextInt(8); step > 0; step--) {
             int kind = random.nextInt(40);

@@ -253,7 +253,7 @@ class TableThreadsTest {
                 Thread.onSpinWait();
             }
         };
-        var unused = node.propose(new byte[0]);
+        var _ = node.propose(new byte[0]);
         var second = node.propose(new byte[0]);
         await().until(() -> rows.size() == 199);
         FutureTask<Long> scan = startWaiting(() -> sum(rows.range().stream()));
@@ -414,7 +414,7 @@ class TableThreadsTest {
     @Tag("long")
     @Test
     void commandThatPollsForAWriterStopsTheNode() {
-        var unused = propose(() -> {
+        var _ = propose(() -> {
             for (var write = onOtherThread(() -> rows.remove(1L)); !write.isDone(); ) {
                 LockSupport.parkNanos(1_000_000);
             }

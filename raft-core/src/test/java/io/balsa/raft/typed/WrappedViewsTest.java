@@ -187,7 +187,7 @@ class WrappedViewsTest {
         StateMachine proxy = (StateMachine) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {StateMachine.class, QueryHandler.class},
-                (unused, method, arguments) -> method.invoke(twice, arguments));
+                (_, method, arguments) -> method.invoke(twice, arguments));
 
         assertThat(answersOf(twice)).containsOnly(" on a view");
         assertThat(answersOf(proxy)).containsOnly(" on the state");

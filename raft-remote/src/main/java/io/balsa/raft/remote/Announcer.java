@@ -48,7 +48,7 @@ final class Announcer implements AutoCloseable {
     /** Makes the first announcement before it returns. */
     void start() {
         round();
-        var unused = timer.scheduleWithFixedDelay(this::round, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::round, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void round() {

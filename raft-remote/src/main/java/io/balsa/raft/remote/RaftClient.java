@@ -120,7 +120,7 @@ public final class RaftClient implements AutoCloseable {
             return request;
         }
         CompletableFuture<T> result = new CompletableFuture<>();
-        var unused = request.whenComplete((value, failure) -> {
+        var _ = request.whenComplete((value, failure) -> {
             Runnable completion =
                     failure == null ? () -> result.complete(value) : () -> result.completeExceptionally(failure);
             try {
@@ -138,14 +138,14 @@ public final class RaftClient implements AutoCloseable {
     public void close() {
         CompletableFuture<Void> ended = core.close();
         if (environment.isClientThread()) {
-            var unused = ended.thenRun(environment::close);
+            var _ = ended.thenRun(environment::close);
             return;
         }
         try {
             ended.get(CLOSE_SECONDS, TimeUnit.SECONDS);
             environment.close();
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
-            var unused = ended.thenRun(environment::close); // finish once a blocked callback returns
+            var _ = ended.thenRun(environment::close); // finish once a blocked callback returns
             if (e instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }

@@ -38,7 +38,7 @@ class BlockedCallbacksTest {
 
     private final CompletableFuture<Void> release = new CompletableFuture<>();
     private final Executor saturated = task -> {
-        var unused = release.thenRun(task);
+        var _ = release.thenRun(task);
     };
 
     @TempDir

@@ -228,7 +228,7 @@ class LargeCommandsTest {
         CompletableFuture<Void> stalled = new CompletableFuture<>();
         CompletableFuture<Void> released = new CompletableFuture<>();
         resources.onClose(() -> released.complete(null));
-        var unused = node.read(ReadPolicy.LOCAL, () -> {
+        var _ = node.read(ReadPolicy.LOCAL, () -> {
             stalled.complete(null);
             released.join();
             return 0;

@@ -141,7 +141,7 @@ class LoadBalancerTest {
     }
 
     private void balance(IntUnaryOperator nodeOfConnection) {
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             for (int connection = 0; !balancer.isClosed(); connection++) {
                 Socket near = resources.own(balancer.accept());
                 int port = ports.get(nodeOfConnection.applyAsInt(connection));
@@ -154,7 +154,7 @@ class LoadBalancerTest {
     }
 
     private void relay(Socket from, Socket to) {
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             try (to) {
                 return from.getInputStream().transferTo(to.getOutputStream());
             }

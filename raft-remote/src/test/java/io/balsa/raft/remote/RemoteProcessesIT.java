@@ -136,7 +136,7 @@ class RemoteProcessesIT {
         Semaphore connections = new Semaphore(300);
         for (int i = 0; i < FLOOD_REQUESTS; i++) {
             connections.acquire();
-            var unused = http.sendAsync(requests.get(i % requests.size()), response -> {
+            var _ = http.sendAsync(requests.get(i % requests.size()), response -> {
                         statuses.add(response.statusCode());
                         return HttpResponse.BodySubscribers.discarding();
                     })
@@ -181,7 +181,7 @@ class RemoteProcessesIT {
         }
 
         private void deposit() {
-            var unused = account.propose(1L).whenComplete(this::onResult);
+            var _ = account.propose(1L).whenComplete(this::onResult);
         }
 
         private synchronized void onResult(Long balance, Throwable problem) {

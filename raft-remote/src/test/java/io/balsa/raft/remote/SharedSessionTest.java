@@ -55,7 +55,7 @@ class SharedSessionTest {
         List<CompletableFuture<?>> late = proposeUntilLate(proposer);
         CompletableFuture<?> queued = late.get(COMMANDS - 1);
 
-        var unused = late.get(position).orTimeout(0, TimeUnit.SECONDS);
+        var _ = late.get(position).orTimeout(0, TimeUnit.SECONDS);
         await().until(() -> !proposer.apply(new byte[1]).isDone() && queued.isDone());
 
         assertThatThrownBy(queued::join).hasMessageContaining("cannot start within maxQueueDelay");

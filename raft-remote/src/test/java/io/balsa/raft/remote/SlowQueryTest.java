@@ -117,7 +117,7 @@ class SlowQueryTest {
             var slow = client.group(0).read(ReadPolicy.LOCAL, "slow".getBytes(UTF_8));
             await().until(() -> !ran.isEmpty());
             var cancelled = client.group(0).read(ReadPolicy.LOCAL, "cancelled".getBytes(UTF_8));
-            var unused = closing.group(0).read(ReadPolicy.LOCAL, "closed".getBytes(UTF_8));
+            var _ = closing.group(0).read(ReadPolicy.LOCAL, "closed".getBytes(UTF_8));
             await().until(() -> pendingReads() == 3);
 
             cancelled.cancel(false);

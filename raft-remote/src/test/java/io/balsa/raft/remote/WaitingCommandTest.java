@@ -58,7 +58,7 @@ class WaitingCommandTest {
         node.barrier().join();
         endpoint = RaftEndpoint.builder(node).start();
         IntStream.range(0, LOCAL_COMMANDS).forEach(i -> {
-            var unused = node.propose(new byte[1]);
+            var _ = node.propose(new byte[1]);
         });
     }
 

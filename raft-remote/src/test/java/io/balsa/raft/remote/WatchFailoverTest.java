@@ -154,7 +154,7 @@ class WatchFailoverTest {
     }
 
     private void relay(ServerSocket relay, int port) {
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             while (!relay.isClosed()) {
                 Socket near = resources.own(relay.accept());
                 Socket far = resources.own(new Socket(InetAddress.getLoopbackAddress(), port));
@@ -166,7 +166,7 @@ class WatchFailoverTest {
     }
 
     private void copy(Socket from, Socket to) {
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             try (to) {
                 InputStream in = from.getInputStream();
                 byte[] buffer = new byte[8192];

@@ -164,7 +164,7 @@ class WatchTest {
                 .limits(new Limits(1 << 20, 2 << 20, 2))
                 .start());
         for (int i = 0; i < 2; i++) {
-            var unused = client(endpoint).group(0).awaitChange(zeros(1), new byte[1], LONG);
+            var _ = client(endpoint).group(0).awaitChange(zeros(1), new byte[1], LONG);
         }
         awaitWatches(2);
         assertThat(post(endpoint.uri(), new byte[0])).contains("503");
@@ -189,7 +189,7 @@ class WatchTest {
         cluster.config(config -> config.maxPendingReads(16)).restart(1);
         cluster.leader();
         for (int i = 0; i < 8; i++) {
-            var unused = node.awaitChange(zeros(1), new byte[1], LONG);
+            var _ = node.awaitChange(zeros(1), new byte[1], LONG);
         }
         assertThatThrownBy(node.awaitChange(TOTAL, total(0), LONG)::get).hasMessageContaining("watches");
         var watch = client(endpoint()).group(0).awaitChange(TOTAL, total(0), LONG);
@@ -209,7 +209,7 @@ class WatchTest {
         RaftClient client =
                 resources.own(builder(endpoint).timeout(Duration.ofSeconds(2)).build());
         for (int i = 1; i <= 10; i++) {
-            var unused = client.group(0).awaitChange(new byte[60_000], new byte[0], LONG);
+            var _ = client.group(0).awaitChange(new byte[60_000], new byte[0], LONG);
             awaitWatches(i);
         }
 

@@ -135,7 +135,7 @@ class WrappedNodeTest {
 
     @Test
     void theHealthReportDescribesThePoisonCommand() {
-        var unused = node.propose(bytes("poison"));
+        var _ = node.propose(bytes("poison"));
         await().until(() -> node.terminated().isDone());
 
         assertThat(StatusJson.applyFacts(wrapper(key -> key, answer -> answer)))

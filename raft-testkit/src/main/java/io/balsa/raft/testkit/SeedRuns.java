@@ -132,7 +132,7 @@ final class SeedRuns<M extends StateMachine> {
         } catch (RuntimeException | AssertionError e) {
             return new SeedRun(0, SimulationTotals.none(), Optional.of(failureOf(plan, e)));
         } finally {
-            var unused = workload.closeMachines(); // after an exception, a failure to close is not reported
+            var _ = workload.closeMachines(); // after an exception, a failure to close is not reported
         }
     }
 

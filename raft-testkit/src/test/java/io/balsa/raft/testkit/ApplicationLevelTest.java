@@ -105,7 +105,7 @@ class ApplicationLevelTest {
         RaftNode follower = cluster.node(cluster.followers().get(0));
         CompletableFuture<Boolean> blocked = new CompletableFuture<>();
         CompletableFuture<Boolean> released = new CompletableFuture<>();
-        var unused = follower.read(ReadPolicy.LOCAL, () -> blocked.complete(true) && released.join());
+        var _ = follower.read(ReadPolicy.LOCAL, () -> blocked.complete(true) && released.join());
         try {
             blocked.join();
             activate(2);

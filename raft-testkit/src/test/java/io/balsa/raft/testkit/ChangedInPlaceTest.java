@@ -81,7 +81,7 @@ class ChangedInPlaceTest {
         }
 
         void add(long amount) {
-            var unused = apply(new Command(1, 1, ByteBuffer.wrap(LONG.encode(amount))));
+            var _ = apply(new Command(1, 1, ByteBuffer.wrap(LONG.encode(amount))));
         }
     }
 

@@ -45,7 +45,7 @@ class IndexesTest {
 
         private void readAs(Reader caller) {
             if (caller == reader) {
-                var unused = index.isEmpty();
+                var _ = index.isEmpty();
             }
         }
 

@@ -187,7 +187,7 @@ class PowerCutTest {
         }
 
         private static void propose(RaftNode node, String command, Runnable onAcknowledged) {
-            var unused = node.propose(command.getBytes(StandardCharsets.UTF_8)).thenRun(onAcknowledged);
+            var _ = node.propose(command.getBytes(StandardCharsets.UTF_8)).thenRun(onAcknowledged);
         }
 
         /** Runs one agent or delivers one frame; if there is no work, advances time. */

@@ -39,7 +39,7 @@ class SimulationClientsTest {
         void take(ClientRun run, int number) {
             long sentNanos = process.nanoTime();
             String name = "lease" + number;
-            var unused = process.propose(Alarms.command(name, LEASE.toMillis())).thenRun(() -> {
+            var _ = process.propose(Alarms.command(name, LEASE.toMillis())).thenRun(() -> {
                 long endNanos = (countsFromReply ? process.nanoTime() : sentNanos) + VALIDITY.toNanos();
                 validUntilNanos.add(endNanos);
                 process.schedule(Duration.ofMillis(600), () -> check(run, name, endNanos));
@@ -48,12 +48,11 @@ class SimulationClientsTest {
         }
 
         private void check(ClientRun run, String name, long endNanos) {
-            var unused = process.read(ReadPolicy.LINEARIZABLE, name.getBytes(UTF_8))
-                    .thenAccept(answer -> {
-                        if (Arrays.equals(answer, Alarms.NOT_SET) && process.nanoTime() - endNanos < 0) {
-                            run.fail(name + " has expired while its holder trusts it");
-                        }
-                    });
+            var _ = process.read(ReadPolicy.LINEARIZABLE, name.getBytes(UTF_8)).thenAccept(answer -> {
+                if (Arrays.equals(answer, Alarms.NOT_SET) && process.nanoTime() - endNanos < 0) {
+                    run.fail(name + " has expired while its holder trusts it");
+                }
+            });
         }
     }
 

@@ -161,7 +161,7 @@ class SimulationViewsTest {
             for (long second = 1; second <= 10; second++) {
                 byte[] query = LONG.encode(second);
                 process.schedule(Duration.ofSeconds(second), () -> {
-                    var unused = process.read(ReadPolicy.LOCAL, query);
+                    var _ = process.read(ReadPolicy.LOCAL, query);
                 });
             }
         });

@@ -111,7 +111,7 @@ public final class EdgesCommand implements Callable<Integer> {
         compare(dir, List.of("log", "dump"), List.of("--data=" + data), rows);
         try (LocalNetwork network = new LocalNetwork(1);
                 RaftNode node = SoleNode.start(new Shipments(), data, network)) {
-            var unused = node.barrier()
+            var _ = node.barrier()
                     .thenCompose(applied -> node.snapshots().trigger())
                     .thenCompose(taken -> node.snapshots().export(snapshot))
                     .join();

@@ -44,7 +44,7 @@ final class Selects {
         try (LocalNetwork network = new LocalNetwork(1);
                 RaftNode node = SoleNode.start(machine, dir.resolve("sqlite"), network);
                 Connection bare = DriverManager.getConnection("jdbc:sqlite:" + dir.resolve("bare.db"))) {
-            var unused = node.propose(new byte[1]).join();
+            var _ = node.propose(new byte[1]).join();
             fill(bare);
             bare.setAutoCommit(false);
             Runnable direct = () -> {

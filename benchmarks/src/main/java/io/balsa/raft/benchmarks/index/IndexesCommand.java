@@ -66,7 +66,7 @@ public final class IndexesCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         for (Indexes indexes : Indexes.values()) {
-            var unused = measure(indexes, Math.min(rows, WARM_UP_ROWS));
+            var _ = measure(indexes, Math.min(rows, WARM_UP_ROWS));
         }
         answers.clear();
         Rounds results = new Rounds(COMPARED, 1);
@@ -115,7 +115,7 @@ public final class IndexesCommand implements Callable<Integer> {
             Collections.shuffle(ids, new Random(1));
             values.put(ONE_KEY, write(node, Write.UPDATE_ONE_KEY, someOf(ids)));
             values.put(NO_KEY, write(node, Write.UPDATE_NO_KEY, someOf(ids)));
-            var unused = node.snapshots().trigger().join();
+            var _ = node.snapshots().trigger().join();
             values.put(HEAP, (liveHeap() - heapBefore) / (double) (1 << 20));
         }
     }

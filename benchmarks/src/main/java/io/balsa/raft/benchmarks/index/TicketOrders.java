@@ -88,7 +88,7 @@ final class TicketOrders extends TypedStateMachine<TicketOrders.Writes, Long, St
         keepsByHand = indexes == Indexes.HAND_KEPT;
         if (indexes == Indexes.DECLARED) {
             byEvent = orders.index("by-event", (id, order) -> Key.of(order.event(), order.status()));
-            var unused = orders.index("by-customer", (id, order) -> Key.of(order.customer()));
+            var _ = orders.index("by-customer", (id, order) -> Key.of(order.customer()));
         } else {
             byEvent = null;
         }

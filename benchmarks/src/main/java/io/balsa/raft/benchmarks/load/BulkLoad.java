@@ -21,7 +21,7 @@ public record BulkLoad(double commitsPerSecond, double failedCommands, double sl
         AtomicInteger failed = new AtomicInteger();
         Runnable proposeAll = () -> {
             for (int i = 0; i < commands; i++) {
-                var unused = write.get().whenComplete((result, failure) -> {
+                var _ = write.get().whenComplete((result, failure) -> {
                     (failure == null ? committed : failed).incrementAndGet();
                     open.countDown();
                 });

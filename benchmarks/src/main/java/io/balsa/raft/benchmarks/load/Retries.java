@@ -21,7 +21,7 @@ public final class Retries {
     }
 
     private static void attempt(Supplier<CompletableFuture<?>> request, int left, CompletableFuture<Boolean> done) {
-        var unused = request.get().whenComplete((result, failure) -> {
+        var _ = request.get().whenComplete((result, failure) -> {
             if (failure == null) {
                 done.complete(true);
             } else if (left == 1) {

@@ -99,7 +99,7 @@ public final class OrderLoads<C, Q> {
     /** The previous session may have expired during other loads. */
     private RaftSession newSession() {
         if (session != null) {
-            var unused = session.end();
+            var _ = session.end();
         }
         try {
             RaftSession opened = RaftSession.open(node.sessions()).join();

@@ -30,7 +30,7 @@ public final class SoleNode {
                         .build())
                 .build();
         node.start();
-        var unused = node.awaitLeader().join();
+        var _ = node.awaitLeader().join();
         return node;
     }
 }

@@ -100,7 +100,7 @@ public final class WatchesCommand implements Callable<Integer> {
                         .transport(network.transport())
                         .build()) {
             node.start();
-            var unused = node.awaitLeader().join();
+            var _ = node.awaitLeader().join();
             try (RaftEndpoint endpoint =
                     RaftEndpoint.builder(node).listen("127.0.0.1:0").start()) {
                 return measure(store, size, endpoint.uri().toString());
@@ -139,7 +139,7 @@ public final class WatchesCommand implements Callable<Integer> {
         for (int service = 0; service < size; service++) {
             created.add(writer.create(service));
             if (service >= CREATED_AT_ONCE) {
-                var unused = created.get(service - CREATED_AT_ONCE).join();
+                var _ = created.get(service - CREATED_AT_ONCE).join();
             }
         }
         created.forEach(CompletableFuture::join);
@@ -152,7 +152,7 @@ public final class WatchesCommand implements Callable<Integer> {
             Watcher watcher = new Watcher();
             watchers.add(watcher);
             started.add(watcher.delayOf(0, System.nanoTime()));
-            var unused = clients.get(service % clients.size()).watch(service, watcher::onVersion);
+            var _ = clients.get(service % clients.size()).watch(service, watcher::onVersion);
         }
         started.forEach(CompletableFuture::join);
         return watchers;
@@ -161,7 +161,7 @@ public final class WatchesCommand implements Callable<Integer> {
     private void warmUp(Client writer, List<Watcher> watchers) {
         long startNanos = System.nanoTime();
         while (System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(seconds)) {
-            var unused = change(writer, watchers).join();
+            var _ = change(writer, watchers).join();
         }
     }
 

@@ -191,7 +191,7 @@ public final class Coordinator implements AutoCloseable {
     }
 
     private CompletableFuture<Lease> tracked(CompletableFuture<Lease> grant) {
-        var unused = grant.thenAccept(connection.health()::track);
+        var _ = grant.thenAccept(connection.health()::track);
         return grant;
     }
 
@@ -352,7 +352,7 @@ public final class Coordinator implements AutoCloseable {
             return request.get();
         } catch (InterruptedException e) {
             request.cancel(false);
-            var unused = request.thenAccept(late -> late.ifPresent(Hold::close));
+            var _ = request.thenAccept(late -> late.ifPresent(Hold::close));
             throw e;
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e.getCause());

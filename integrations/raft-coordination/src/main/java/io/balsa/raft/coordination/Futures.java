@@ -14,14 +14,14 @@ final class Futures {
 
     /** Calls the action with the value, or with the unwrapped failure. */
     static <T> void whenDone(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> action) {
-        var unused = future.whenComplete((value, failure) -> action.accept(
+        var _ = future.whenComplete((value, failure) -> action.accept(
                 value,
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure));
     }
 
     /** Cancels the request once the result is complete, for whatever reason. */
     static void cancelAfter(CompletableFuture<?> result, CompletableFuture<?> request) {
-        var unused = result.handle((value, failure) -> !request.isDone() && request.cancel(false));
+        var _ = result.handle((value, failure) -> !request.isDone() && request.cancel(false));
     }
 
     static <S, T> CompletableFuture<T> map(CompletableFuture<S> request, Function<S, T> function) {

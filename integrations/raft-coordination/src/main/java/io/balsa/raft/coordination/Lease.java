@@ -120,7 +120,7 @@ public final class Lease implements AutoCloseable {
     /** Like {@link #revoke}, without waiting for the servers. */
     @Override
     public void close() {
-        var unused = beginRevocation();
+        var _ = beginRevocation();
     }
 
     /** Leaves a lost lease alone, because the time until it expires is its holder's time to stop. */

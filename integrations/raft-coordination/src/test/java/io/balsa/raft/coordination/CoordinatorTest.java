@@ -96,7 +96,7 @@ class CoordinatorTest {
         cluster.reads = 0;
         cluster.answersQueries = false;
         for (int i = 0; i < 1000; i++) {
-            var unused = coordinator.list("");
+            var _ = coordinator.list("");
         }
         assertThat(cluster.reads).isEqualTo(Connection.INITIAL_LISTS);
 
@@ -116,7 +116,7 @@ class CoordinatorTest {
 
         cluster.reads = 0;
         for (int i = 0; i < 1000; i++) {
-            var unused = coordinator.list("large");
+            var _ = coordinator.list("large");
         }
         cluster.pass(250);
 

@@ -118,7 +118,7 @@ class LeaseUnderOverloadTest {
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
         resources.push(load::shutdownNow);
 
-        var unused = load.scheduleAtFixedRate(() -> write(clients.get(writer)), 0, 1, MILLISECONDS);
+        var _ = load.scheduleAtFixedRate(() -> write(clients.get(writer)), 0, 1, MILLISECONDS);
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> writes.get() >= WRITES || !lostLeases().isEmpty());
 
@@ -128,7 +128,7 @@ class LeaseUnderOverloadTest {
     /** Every other write shares only the channel with the coordinator, and so bypasses its window. */
     private void write(Client client) {
         Operation put = new Operation.Put("key", "value", Operation.NO_LEASE, Operation.ANY_REVISION);
-        var unused = writes.incrementAndGet() % 2 == 0
+        var _ = writes.incrementAndGet() % 2 == 0
                 ? client.coordinator.put("key", "value")
                 : client.channel.propose(put.encode());
     }

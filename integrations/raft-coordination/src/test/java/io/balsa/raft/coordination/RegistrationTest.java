@@ -231,7 +231,7 @@ class RegistrationTest {
 
     @Test
     void followingAPrefixReplacesItsFailedWatch() {
-        var unused = coordinator.watch("config/", keys -> {});
+        var _ = coordinator.watch("config/", keys -> {});
         beginOutage(40_000);
         endOutage();
         assertThat(coordinator.health().problems()).hasSize(1);
@@ -272,7 +272,7 @@ class RegistrationTest {
     @Test
     void aPlainWatchAndLeaseThatEndAreReportedUntilTheyAreReplaced() {
         Runnable start = () -> {
-            var unused = coordinator.watch("config/", keys -> {});
+            var _ = coordinator.watch("config/", keys -> {});
             coordinator.lease(TIME_TO_LIVE).join();
         };
         start.run();

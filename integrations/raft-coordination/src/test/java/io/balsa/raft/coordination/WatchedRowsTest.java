@@ -130,7 +130,7 @@ class WatchedRowsTest {
     }
 
     private void run(Operation operation) {
-        var unused = Call.ofCommand(Levels.LATEST_LIBRARY).run(() -> machine.execute(operation, ++index, time));
+        var _ = Call.ofCommand(Levels.LATEST_LIBRARY).run(() -> machine.execute(operation, ++index, time));
     }
 
     private byte[] snapshot() throws IOException {

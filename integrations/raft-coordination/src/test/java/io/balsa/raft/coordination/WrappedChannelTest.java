@@ -40,7 +40,7 @@ class WrappedChannelTest {
         };
         FollowUp followUp = new FollowUp(new byte[0], new byte[0]);
 
-        var unused = WrappedChannel.directViewOf(proxy).proposeAndFollow(new byte[1], followUp);
+        var _ = WrappedChannel.directViewOf(proxy).proposeAndFollow(new byte[1], followUp);
 
         assertThat(proxy.directCalls).containsExactly(true);
         assertThat(followUp.answer()).isCompletedWithValue(Optional.empty());

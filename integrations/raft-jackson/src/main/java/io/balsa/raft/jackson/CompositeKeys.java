@@ -130,7 +130,7 @@ final class CompositeKeys {
 
     private static void require(boolean hasForm, DeserializationContext context) {
         if (!hasForm) {
-            var unused = context.reportInputMismatch(Key.class, FORM);
+            var _ = context.reportInputMismatch(Key.class, FORM);
         }
     }
 }

@@ -111,7 +111,7 @@ final class ContainerSettings {
     private static boolean isAccessOrderedInPlace(Map<Object, Object> map) {
         boolean moves = movesEldest(map);
         for (int touched = 1; moves && touched < map.size(); touched++) {
-            var unused = movesEldest(map);
+            var _ = movesEldest(map);
         }
         return moves;
     }

@@ -76,7 +76,7 @@ enum IterationOrder {
 
         IterationOrder orderOf(Set<?> set) {
             try {
-                var unused = set.contains(this);
+                var _ = set.contains(this);
                 return order;
             } catch (RuntimeException e) { // an application's set may refuse an element of another class
                 return DEFINED;

@@ -50,7 +50,7 @@ final class JacksonDefaults {
             for (F feature : type.getEnumConstants()) {
                 boolean isEnabled = enabled.contains(feature.name());
                 if (isEnabled || disabled.contains(feature.name())) {
-                    var unused = setter.set(builder, feature, isEnabled);
+                    var _ = setter.set(builder, feature, isEnabled);
                 }
             }
         }

@@ -185,7 +185,7 @@ final class StableOrder extends ValueSerializerModifier {
             standard.serialize(container, nested, context);
         }
         if (nested.hasObjectIds) {
-            var unused = out.canWriteObjectId(); // reports them to the enclosing container
+            var _ = out.canWriteObjectId(); // reports them to the enclosing container
         }
         String json = bytes.toString(UTF_8);
         out.writeRawValue(nested.hasObjectIds ? json : withSortedMembers(json));

@@ -238,7 +238,7 @@ final class ExactValuesOnNodesTest {
     void aCommandCannotHideThatOnlyAnotherThreadRefusesAValue() throws Exception {
         startAt(6);
 
-        var unused = client.propose(Step.CATCH_ON_OTHER_THREAD);
+        var _ = client.propose(Step.CATCH_ON_OTHER_THREAD);
 
         assertThatThrownBy(() -> get(node.terminated()))
                 .hasMessageContaining("a value that its codec would change is encoded on thread");

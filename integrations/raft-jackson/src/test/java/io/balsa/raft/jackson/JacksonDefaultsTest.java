@@ -54,8 +54,7 @@ final class JacksonDefaultsTest {
 
     private static <F extends Enum<F>> void invert(Features<F> features, JsonMapper.Builder builder) {
         for (F feature : features.type().getEnumConstants()) {
-            var unused =
-                    features.setter().set(builder, feature, !features.enabled().contains(feature.name()));
+            var _ = features.setter().set(builder, feature, !features.enabled().contains(feature.name()));
         }
     }
 

@@ -187,7 +187,7 @@ final class MissingDocumentTest {
         }
         RaftNode leader = startOlder(nodes, stores);
 
-        var unused = PROTOCOL.client(leader).propose(NONE);
+        var _ = PROTOCOL.client(leader).propose(NONE);
 
         assertThatThrownBy(() -> get(leader.terminated()))
                 .hasMessageContaining("below library level 6, an absent Optional is decoded on thread");

@@ -178,7 +178,7 @@ final class NestedRowsPropertyTest {
             Codec<Row> codec = CODECS.get(0);
             byte[] before = codec.encode(row);
 
-            var unused = lossOf(codec, row);
+            var _ = lossOf(codec, row);
 
             assertThat(codec.encode(row)).as("seed %d", seed).isEqualTo(before);
         }

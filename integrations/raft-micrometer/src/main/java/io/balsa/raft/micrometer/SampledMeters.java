@@ -102,12 +102,12 @@ final class SampledMeters {
         Reading reading = new Reading(series);
         return switch (series.kind()) {
             case COUNTER ->
-                FunctionCounter.builder(series.name(), reading, unused -> reading.value())
+                FunctionCounter.builder(series.name(), reading, _ -> reading.value())
                         .description(series.help())
                         .tags(all)
                         .register(registry);
             case GAUGE ->
-                Gauge.builder(series.name(), reading, unused -> reading.value())
+                Gauge.builder(series.name(), reading, _ -> reading.value())
                         .description(series.help())
                         .tags(all)
                         .register(registry);

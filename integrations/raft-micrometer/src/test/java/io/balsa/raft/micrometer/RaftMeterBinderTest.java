@@ -270,7 +270,7 @@ class RaftMeterBinderTest {
         new RaftHostMeterBinder(host).bindTo(registry);
         new RaftMeterBinder(host.group(1)).bindTo(registry);
 
-        var unused = host.group(1).propose(new byte[1]);
+        var _ = host.group(1).propose(new byte[1]);
 
         try {
             await().until(() -> Stream.of("raft_apply_lag_seconds", "raft_host_apply_lag_seconds")
@@ -290,7 +290,7 @@ class RaftMeterBinderTest {
             first.put("a", "", lease).join();
             second.put("b", "").join();
             for (int i = 0; i < 3; i++) {
-                var unused = first.lock("lock", lease, "");
+                var _ = first.lock("lock", lease, "");
             }
             first.lease(Duration.ofMinutes(1)).join().revoke().join();
             byte[] grantWithoutOwner = HexFormat.of().parseHex("0101000000000000000700000000000001f4");

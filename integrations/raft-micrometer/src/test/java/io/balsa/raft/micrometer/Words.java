@@ -12,7 +12,7 @@ final class Words extends TypedStateMachine<String, String, String, String> {
 
     Words() {
         super(new Protocol<>(Codec.utf8(), Codec.utf8(), Codec.utf8(), Codec.utf8()));
-        var unused = words.multiIndex(
+        var _ = words.multiIndex(
                 "by-letter", (word, value) -> word.chars().mapToObj(Key::of).toList());
     }
 

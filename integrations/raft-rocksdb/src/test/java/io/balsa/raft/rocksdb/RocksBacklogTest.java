@@ -44,7 +44,7 @@ final class RocksBacklogTest {
 
     private RaftNode start(RocksStateMachine database, LocalNetwork network) {
         DurableStateMachine counting = (DurableStateMachine) Proxy.newProxyInstance(
-                getClass().getClassLoader(), RocksStateMachine.class.getInterfaces(), (unused, method, arguments) -> {
+                getClass().getClassLoader(), RocksStateMachine.class.getInterfaces(), (_, method, arguments) -> {
                     if (method.getName().equals("commit")) {
                         commandsInTransaction.set(0);
                     }

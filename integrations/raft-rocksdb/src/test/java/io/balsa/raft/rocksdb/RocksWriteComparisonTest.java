@@ -54,7 +54,7 @@ final class RocksWriteComparisonTest {
                 .succeedsWithin(Duration.ofSeconds(30))
                 .isEqualTo(true);
         cluster.restart(3);
-        var unused = cluster.inspect(3, machine -> true);
+        var _ = cluster.inspect(3, machine -> true);
 
         long index = cluster.propose(differing.getBytes(UTF_8)).join().index();
 

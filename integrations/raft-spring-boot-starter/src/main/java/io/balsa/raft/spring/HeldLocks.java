@@ -34,7 +34,7 @@ final class HeldLocks implements SmartLifecycle {
     @Override
     public void stop(Runnable callback) {
         stop();
-        var unused = released.thenRun(callback);
+        var _ = released.thenRun(callback);
     }
 
     @Override

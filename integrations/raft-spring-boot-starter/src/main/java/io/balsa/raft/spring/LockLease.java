@@ -69,7 +69,7 @@ final class LockLease {
         CompletableFuture<Lease> next = coordinator.lease(timeToLive);
         grant = next;
         // An idle registry replaces its lease too, or the coordinator's health would report the loss for ever.
-        var unused = next.thenCompose(Lease::lost).whenComplete((none, failure) -> {
+        var _ = next.thenCompose(Lease::lost).whenComplete((none, failure) -> {
             if (failure == null || isOutage(failure.getCause())) {
                 var unusedReplacement = current();
             }

@@ -514,7 +514,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
         @Override
         public void run() throws SQLException {
             try {
-                var unused = writeChecked(work);
+                var _ = writeChecked(work);
             } catch (SQLException | RuntimeException e) {
                 if (!LocalFaults.areAlike(e, exception)) {
                     throw e;

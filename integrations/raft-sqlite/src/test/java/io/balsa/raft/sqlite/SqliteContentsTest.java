@@ -210,7 +210,7 @@ class SqliteContentsTest {
 
     private static Map<String, String> read(StateContents view) throws IOException {
         Map<String, ByteArrayOutputStream> parts = new TreeMap<>();
-        view.writeTo(name -> parts.computeIfAbsent(name, unused -> new ByteArrayOutputStream()));
+        view.writeTo(name -> parts.computeIfAbsent(name, _ -> new ByteArrayOutputStream()));
         Map<String, String> hex = new TreeMap<>();
         parts.forEach((name, bytes) -> hex.put(name, HexFormat.of().formatHex(bytes.toByteArray())));
         return hex;

@@ -101,7 +101,7 @@ record Archive(Disk disk) {
 
     private static boolean hasIntactBackup(Generation generation, Consumer<String> report) {
         try {
-            var unused = generation.backup().verified();
+            var _ = generation.backup().verified();
             return true;
         } catch (IOException e) {
             report.accept("the backup of " + generation.name() + " is unusable, so the generation before it stays: "

@@ -39,7 +39,7 @@ final class WaitReporter implements AutoCloseable {
     /** Starts to report the waits of the command that has these options. */
     static WaitReporter start(String program, PrintWriter err, ClusterOptions options) {
         WaitReporter reporter = new WaitReporter(program, err, options);
-        var unused = reporter.timer.scheduleWithFixedDelay(
+        var _ = reporter.timer.scheduleWithFixedDelay(
                 reporter::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         return reporter;
     }

@@ -75,7 +75,7 @@ final class RejoinHostCommand extends BulkCommand {
         if (!group.isSettled()) {
             return Optional.of("it has no leader, or its membership is changing");
         }
-        long goal = goals.computeIfAbsent(group.group(), unused -> current.commitIndex());
+        long goal = goals.computeIfAbsent(group.group(), _ -> current.commitIndex());
         return group.obstacle(id, goal)
                 .or(() -> current.recovering().contains(id) ? Optional.of("cannot vote yet") : Optional.empty())
                 .map(obstacle -> "host " + id + " " + obstacle);

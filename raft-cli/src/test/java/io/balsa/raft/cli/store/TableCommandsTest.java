@@ -67,7 +67,7 @@ class TableCommandsTest {
 
         Shop() {
             super(new Protocol<>(Codec.int64(), Codec.int64(), Codec.int64(), Codec.int64()));
-            var unused = state(7L, Codec.int64());
+            var _ = state(7L, Codec.int64());
         }
 
         @Override

@@ -127,7 +127,7 @@ public abstract class AbstractAgent implements Agent, FutureOwner {
 
     /** Runs the action once all these agents have stopped: at once, or on the thread of the last one. */
     public static void afterAll(List<AbstractAgent> agents, Runnable action) {
-        var unused = CompletableFuture.allOf(
+        var _ = CompletableFuture.allOf(
                         agents.stream().map(agent -> agent.ended).toArray(CompletableFuture<?>[]::new))
                 .thenRun(action);
     }

@@ -46,7 +46,7 @@ public final class AgentGroup {
     public void awaitStopped(long nanos) {
         long deadline = clock.nanoTime() + nanos;
         for (AbstractAgent agent : agents) {
-            var unused = stopsBy(agent, deadline);
+            var _ = stopsBy(agent, deadline);
         }
     }
 

@@ -42,7 +42,7 @@ public final class EntryLoads {
     void dropOversized() {
         LoadedRuns arrived = loaded;
         if (arrived != null && arrived.permit().isPresent()) {
-            var unused = take();
+            var _ = take();
         }
     }
 

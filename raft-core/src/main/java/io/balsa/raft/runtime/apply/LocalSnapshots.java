@@ -145,7 +145,7 @@ public final class LocalSnapshots {
             return;
         }
         if (underWay) {
-            var unused = awaitIdle().thenRun(() -> applyThread.accept(() -> tryAt(libraryLevel, applyThread, outcome)));
+            var _ = awaitIdle().thenRun(() -> applyThread.accept(() -> tryAt(libraryLevel, applyThread, outcome)));
             return;
         }
         Optional<SnapshotWriter> view;

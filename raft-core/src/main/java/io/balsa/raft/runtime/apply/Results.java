@@ -237,7 +237,7 @@ public final class Results {
 
     /** Runs the queued completions, and fails the proposals that were not collected. Called by any thread. */
     void failArrived() {
-        var unused = runCompletions(() -> {}); // on any thread, so not counted as progress
+        var _ = runCompletions(() -> {}); // on any thread, so not counted as progress
         committedBatches.takeAll().forEach(this::fail);
     }
 

@@ -112,7 +112,7 @@ final class WrappedWatch extends CompletableFuture<Optional<byte[]>> implements 
         if (isCancelled()) {
             started.cancel(false);
         }
-        var unused = started.thenAccept(onResult).exceptionally(failure -> {
+        var _ = started.thenAccept(onResult).exceptionally(failure -> {
             boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
             completeExceptionally(isWrapped ? failure.getCause() : failure);
             return null;

@@ -43,7 +43,7 @@ final class BulkOperation {
             CompletableFuture<?> recorded =
                     begin(step.getValue()).whenComplete((value, failure) -> record(group, failure));
             if (!recorded.isDone()) {
-                var unused = recorded.whenComplete((value, failure) -> advance());
+                var _ = recorded.whenComplete((value, failure) -> advance());
                 return;
             }
         }

@@ -305,7 +305,7 @@ final class GroupRegistry extends AbstractAgent {
 
     /** A running replica asks its group, which does not block this thread. A stopped replica can only consult its log. */
     private void whenRemoved(HostedGroup group, Request next) {
-        var unused = group.node.retire().whenComplete((retired, failure) -> {
+        var _ = group.node.retire().whenComplete((retired, failure) -> {
             Runnable decide = () -> {
                 if (!group.equals(require(group.id))) {
                     throw new GroupException(group.id, Reason.BUSY, "was restarted meanwhile; retry");
@@ -364,7 +364,7 @@ final class GroupRegistry extends AbstractAgent {
         long deadlineNanos = host.seams().clock().nanoTime()
                 + host.parts().config().closeTimeout().toNanos() / 2;
         stopping.put(group.id, new Stopping(group, Optional.of(listeners), deadlineNanos, Optional.of(next)));
-        var unused = listeners.thenRun(this::wake);
+        var _ = listeners.thenRun(this::wake);
     }
 
     private void stop(HostedGroup group, Optional<Request> then) {

@@ -37,7 +37,7 @@ final class HostReplacement {
                         .ensure(MembershipChange.begin().alter(learner.withAddress(successor.address()))))
                 .orElseGet(() -> CompletableFuture.completedFuture(members));
         CompletableFuture<Membership> result = new CompletableFuture<>();
-        var unused = corrected
+        var _ = corrected
                 .thenCompose(done -> leader.membership().ensure(change))
                 .whenComplete((after, failure) -> {
                     if (failure == null) {

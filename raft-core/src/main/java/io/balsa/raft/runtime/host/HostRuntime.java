@@ -190,7 +190,7 @@ public final class HostRuntime implements RaftHost {
         long deadline = clock.nanoTime() + parts.config().closeTimeout().toNanos() / 2;
         List<HostedGroup> all = List.copyOf(groups.opened());
         for (HostedGroup group : all) {
-            var unused = group.node.stopListeners();
+            var _ = group.node.stopListeners();
         }
         all.forEach(group -> group.node.awaitListeners(deadline - clock.nanoTime()));
     }

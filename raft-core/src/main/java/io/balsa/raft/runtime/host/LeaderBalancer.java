@@ -135,7 +135,7 @@ final class LeaderBalancer {
             for (var steps = nextSteps(); !steps.isEmpty() && !results.isDone(); steps = nextSteps()) {
                 CompletableFuture<GroupResults> wave = BulkOperation.run(steps);
                 if (!wave.isDone()) {
-                    var unused = wave.thenRun(this::advance).exceptionally(this::abort);
+                    var _ = wave.thenRun(this::advance).exceptionally(this::abort);
                     return;
                 }
             }

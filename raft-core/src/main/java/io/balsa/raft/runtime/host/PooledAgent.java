@@ -77,7 +77,7 @@ final class PooledAgent implements AgentScheduler.Handle, FutureOwner {
         if (!STATE.compareAndSet(this, QUEUED, RUNNING)) {
             return false;
         }
-        runningThreadId = Thread.currentThread().getId();
+        runningThreadId = Thread.currentThread().threadId();
         lastCycle = stopping;
         try {
             agent.prepare();
@@ -148,7 +148,7 @@ final class PooledAgent implements AgentScheduler.Handle, FutureOwner {
 
     @Override
     public synchronized boolean awaitStopped(long nanos) {
-        if (owner.mayWait() && runningThreadId == Thread.currentThread().getId()) {
+        if (owner.mayWait() && runningThreadId == Thread.currentThread().threadId()) {
             return true; // a callback is closing its own replica
         }
         boolean interrupted = false;

@@ -87,7 +87,7 @@ final class StorageUpkeep {
 
     private void compact(HostedGroup group) {
         compacting.add(group.id);
-        var unused = group.node.compact().whenComplete((done, failure) -> {
+        var _ = group.node.compact().whenComplete((done, failure) -> {
             int failures = 0;
             if (failure == null) {
                 failed.remove(group.id);

@@ -100,7 +100,7 @@ public final class ChangeScope {
         try {
             return command.get();
         } catch (CommandFailedException e) {
-            var unused = scope.undo();
+            var _ = scope.undo();
             throw e;
         } finally {
             scope.keepWrites();
@@ -127,7 +127,7 @@ public final class ChangeScope {
     /** Ends the change. Throws {@link IllegalStateException} if it has needed another thread, and the node must then stop. */
     void close() {
         keepWrites();
-        var unused = Call.swapOpenChange(outer);
+        var _ = Call.swapOpenChange(outer);
         outer = null;
         threads.close();
     }
@@ -162,7 +162,7 @@ public final class ChangeScope {
         boolean isUndone = undoesWrites() || !hasWritten;
         List<Runnable> steps = Objects.requireNonNullElse(undoSteps, List.of());
         undoSteps = null;
-        var unused = takeWritten();
+        var _ = takeWritten();
         keepWrites();
         while (!steps.isEmpty()) {
             steps.remove(steps.size() - 1).run();
@@ -194,7 +194,7 @@ public final class ChangeScope {
 
     void closeDiscarded() {
         try {
-            var unused = undo();
+            var _ = undo();
         } finally {
             close();
         }

@@ -19,7 +19,7 @@ public final class OlderStates {
     private OlderStates() {}
 
     static void setListed(ChangeScope scope, boolean isListed) {
-        var unused = isListed ? SCOPES.add(scope) : SCOPES.remove(scope);
+        var _ = isListed ? SCOPES.add(scope) : SCOPES.remove(scope);
     }
 
     /** Whether this thread reads an absent document as empty. A thread without a state always does. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateOwner {
 
-    private final long creator = Thread.currentThread().getId();
+    private final long creator = Thread.currentThread().threadId();
     private final long nodesAtCreation = ChangeScope.nodesStarted();
     private final Consumer<ChangeScope> onJoin;
     private volatile long nodesAtLastChangeAlone;
@@ -65,7 +65,7 @@ public final class StateOwner {
 
     private void changeAlone(String use) {
         Thread thread = Thread.currentThread();
-        if (thread.getId() != creator && refused == null) {
+        if (thread.threadId() != creator && refused == null) {
             refused = new IllegalStateException(use + " on thread \"" + thread.getName()
                     + "\", so the state machine refuses all further use. A wrapper must call it on the thread on which"
                     + " the node calls the wrapper, without an executor; a unit test must use it on the thread that"

@@ -20,7 +20,7 @@ public record UndoOffer(long index, RuntimeException thrown, Supplier<CommandFai
 
     /** Replaces this thread's offer. {@link #withdraw} must follow before the transaction ends. */
     public void make() {
-        var unused = Call.swapUndoOffer(this);
+        var _ = Call.swapUndoOffer(this);
     }
 
     /** Whether the exception is the offered one, or wraps it. */
@@ -31,7 +31,7 @@ public record UndoOffer(long index, RuntimeException thrown, Supplier<CommandFai
     }
 
     public static void withdraw() {
-        var unused = Call.swapUndoOffer(null);
+        var _ = Call.swapUndoOffer(null);
     }
 
     /** Removes this thread's offer, and returns it if it is for the command at this index. */

@@ -130,7 +130,7 @@ final class PendingReads {
     private void collectLeased(List<PendingRead<?>> batch, Leadership source) {
         Leadership.Published published = source.published();
         if (published != null && published.lease().holds()) {
-            var unused = put(published.readIndex(), batch, Optional.of(published.lease()));
+            var _ = put(published.readIndex(), batch, Optional.of(published.lease()));
         } else {
             batch.forEach(source::askCore);
         }

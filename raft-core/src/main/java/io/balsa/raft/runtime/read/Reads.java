@@ -150,7 +150,7 @@ public final class Reads {
 
     /** A query has thrown, which may show that the database is corrupt. */
     public void onReadFailed(Throwable failure) {
-        var unused = owner.onReadFailed(failure);
+        var _ = owner.onReadFailed(failure);
     }
 
     /** A long read shows the watchdog that it is not stuck. */

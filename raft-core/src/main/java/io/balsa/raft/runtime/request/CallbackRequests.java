@@ -38,7 +38,7 @@ public final class CallbackRequests {
 
     /** The calling thread starts completing futures. */
     public void begin() {
-        completingThread = Thread.currentThread().getId();
+        completingThread = Thread.currentThread().threadId();
     }
 
     /** Called before each completion. */
@@ -106,7 +106,7 @@ public final class CallbackRequests {
 
     /** Whether the caller is inside a callback. If so, its wake-up is deferred. */
     public boolean holds() {
-        if (completingThread != Thread.currentThread().getId()) {
+        if (completingThread != Thread.currentThread().threadId()) {
             return false;
         }
         waiting = true;

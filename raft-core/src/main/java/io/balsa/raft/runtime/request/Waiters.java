@@ -14,7 +14,7 @@ public final class Waiters<T> {
 
     public synchronized CompletableFuture<T> add() {
         CompletableFuture<T> future = new OwnedFuture<>();
-        var unused = future.whenComplete((value, failure) -> remove(future));
+        var _ = future.whenComplete((value, failure) -> remove(future));
         Set<CompletableFuture<T>> all = futures == null ? new LinkedHashSet<>() : futures;
         all.add(future);
         futures = all;

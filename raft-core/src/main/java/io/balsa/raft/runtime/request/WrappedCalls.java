@@ -48,7 +48,7 @@ public final class WrappedCalls {
     public static <T> Optional<T> find(Supplier<NodeIdentity> identity, Class<T> type) {
         WrappedCalls call = new WrappedCalls();
         try {
-            var unused = call.run(identity);
+            var _ = call.run(identity);
         } catch (RuntimeException e) { // a stub need not implement the method
             return Optional.empty();
         }

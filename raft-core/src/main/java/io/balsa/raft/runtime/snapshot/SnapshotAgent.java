@@ -130,7 +130,7 @@ public final class SnapshotAgent extends AbstractAgent {
 
     /** Queues the trial of a migration, in place of an abandoned one. The database stays open until this agent has ended. */
     public void runTrial(Runnable next) {
-        var unused = exchangeTrial(next);
+        var _ = exchangeTrial(next);
         wake();
     }
 

@@ -247,7 +247,7 @@ class ParkedReadsTest {
         write("a", "1");
 
         for (int i = 0; i < 5; i++) {
-            var unused = watch("x" + i, "old");
+            var _ = watch("x" + i, "old");
             var unusedToo = watch("y" + i, "old");
             work();
             sleepUntilDeadline();

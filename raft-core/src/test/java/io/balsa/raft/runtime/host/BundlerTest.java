@@ -69,7 +69,7 @@ final class BundlerTest {
             link.capacity = 1;
             bundler.flush();
             link.capacity = 0;
-            IntStream.range(0, flushesWithoutCapacity).forEach(unused -> bundler.flush());
+            IntStream.range(0, flushesWithoutCapacity).forEach(_ -> bundler.flush());
         }
 
         assertThat(link.received).isEqualTo(Map.of(0, List.of(0), 1, List.of(1), 2, List.of(2)));

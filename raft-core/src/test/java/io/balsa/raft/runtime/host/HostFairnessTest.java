@@ -51,7 +51,7 @@ final class HostFairnessTest {
         if (slow && command.data()[0] == SLOW[0]) {
             inBacklog.countDown();
             try {
-                var unused = hosts.unblocked.await(20, TimeUnit.MILLISECONDS);
+                var _ = hosts.unblocked.await(20, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 throw new AssertionError("a shared thread was interrupted", e);
             }

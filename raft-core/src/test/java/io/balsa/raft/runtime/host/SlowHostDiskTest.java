@@ -68,7 +68,7 @@ final class SlowHostDiskTest {
         try {
             for (int group = 0; group < FILLING_GROUPS; group++) {
                 RaftNode node = host.group(group);
-                var unused = node.propose(new byte[FILLING_BYTES]);
+                var _ = node.propose(new byte[FILLING_BYTES]);
                 eventually(() -> assertThat(node.metrics().log().writtenBytes()).isGreaterThan(FILLING_BYTES));
             }
 

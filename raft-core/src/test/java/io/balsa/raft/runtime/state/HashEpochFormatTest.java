@@ -92,7 +92,7 @@ final class HashEpochFormatTest {
         state.resume(SAVED);
 
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        SnapshotContent.write(out, false, state.capture(), unused -> {});
+        SnapshotContent.write(out, false, state.capture(), _ -> {});
 
         try (SnapshotContent.Opened written = SnapshotContent.open(new ByteArrayInputStream(out.toByteArray()))) {
             assertThat(written.sections())

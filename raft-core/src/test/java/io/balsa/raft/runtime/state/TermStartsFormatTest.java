@@ -76,7 +76,7 @@ final class TermStartsFormatTest {
                 SessionLimits.STANDARD);
         state.resume(saved(TERMS));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        SnapshotContent.write(out, false, state.capture(), unused -> {});
+        SnapshotContent.write(out, false, state.capture(), _ -> {});
         state.reset();
 
         assertThat(HEX.formatHex(out.toByteArray())).contains("0006" + "00000020" + TERMS_HEX);

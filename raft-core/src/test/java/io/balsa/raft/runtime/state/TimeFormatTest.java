@@ -57,7 +57,7 @@ final class TimeFormatTest {
         tick(3);
 
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        SnapshotContent.write(out, false, state.capture(), unused -> {});
+        SnapshotContent.write(out, false, state.capture(), _ -> {});
 
         assertThat(HEX.formatHex(out.toByteArray())).isEqualTo(SNAPSHOT);
         try (SnapshotContent.Opened golden = SnapshotContent.open(new ByteArrayInputStream(HEX.parseHex(SNAPSHOT)))) {

@@ -63,7 +63,7 @@ final class ShardedStore implements Callable<Integer> {
     public static void main(String[] args) {
         System.exit(new CommandLine(new ShardedStore())
                 .registerConverter(int.class, Numbers::parseInt)
-                .setParameterExceptionHandler((error, unused) -> {
+                .setParameterExceptionHandler((error, _) -> {
                     System.err.println("sharded-store: " + error.getMessage() + "; see sharded-store --help");
                     return CommandLine.ExitCode.USAGE;
                 })

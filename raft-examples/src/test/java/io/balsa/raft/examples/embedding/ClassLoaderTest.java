@@ -78,7 +78,7 @@ class ClassLoaderTest {
             node.onLeadership(term -> application.look("listener"));
             node.onClusterChange(view -> application.look("listener on an executor"), foreignThread);
             node.events().subscribe(EventLevel.INFO, 100, event -> application.look("subscriber"));
-            var unused = node.terminated().thenRun(() -> application.look("termination"));
+            var _ = node.terminated().thenRun(() -> application.look("termination"));
             node.start();
             use(node, application);
             node.snapshots().trigger().join();
@@ -116,7 +116,7 @@ class ClassLoaderTest {
             node.awaitLeader().join();
             TypedClient<String, String, String, String> client = application.protocol.client(node);
 
-            var unused = node.awaitApplied(node.status().lastIndex() + 2).thenRun(() -> application.look("callback"));
+            var _ = node.awaitApplied(node.status().lastIndex() + 2).thenRun(() -> application.look("callback"));
             client.propose("a").join();
             client.propose("b").join();
 
@@ -194,7 +194,7 @@ class ClassLoaderTest {
                             .callbackExecutor(foreignThread)::build)) {
                 CompletableFuture<Void> attached = new CompletableFuture<>();
                 foreignThread.execute(attached::join);
-                var unused = client.group(0).propose(new byte[1]).thenRun(() -> application.look("callback"));
+                var _ = client.group(0).propose(new byte[1]).thenRun(() -> application.look("callback"));
                 attached.complete(null);
                 TypedClient<String, String, String, String> typed = application.protocol.client(client.group(0));
                 CompletableFuture<Void> follow = typed.follow("a", answer -> application.look("consumer"));
@@ -221,7 +221,7 @@ class ClassLoaderTest {
                             .callbackExecutor(foreignThread)
                             .build(node))) {
 
-                var unused = shared.watch("a", entries -> application.look("listener"));
+                var _ = shared.watch("a", entries -> application.look("listener"));
                 var unusedToo = onExecutor.watch("a", entries -> application.look("listener on an executor"));
 
                 application.assertSeenIn("listener", "listener on an executor");

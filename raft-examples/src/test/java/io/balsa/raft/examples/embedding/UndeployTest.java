@@ -48,7 +48,7 @@ class UndeployTest {
 
         public static void main(String[] args) throws Exception {
             // On JDK 17, the JDK's timer thread keeps the class loader of its first user.
-            var unused = new CompletableFuture<>().orTimeout(1, TimeUnit.MILLISECONDS);
+            var _ = new CompletableFuture<>().orTimeout(1, TimeUnit.MILLISECONDS);
             WeakReference<ClassLoader> loader = deployAndUndeploy("first");
             // JDK 17 also caches the types of the latest record whose methods it linked, until a redeployment replaces
             // them.

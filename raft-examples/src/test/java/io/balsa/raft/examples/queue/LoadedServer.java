@@ -64,6 +64,6 @@ final class LoadedServer {
                 System.out.println("Failed " + e);
             }
         };
-        var unused = threads.scheduleWithFixedDelay(reported, 0, pauseMillis, TimeUnit.MILLISECONDS);
+        var _ = threads.scheduleWithFixedDelay(reported, 0, pauseMillis, TimeUnit.MILLISECONDS);
     }
 }

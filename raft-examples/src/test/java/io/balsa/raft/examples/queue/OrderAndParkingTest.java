@@ -221,7 +221,7 @@ class OrderAndParkingTest {
 
     private void pass(int millis) {
         time += millis;
-        var unused = ApplicationLevel.callAt(level, () -> {
+        var _ = ApplicationLevel.callAt(level, () -> {
             queue.advance(time);
             return time;
         });

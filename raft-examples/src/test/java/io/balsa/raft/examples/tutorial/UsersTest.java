@@ -89,7 +89,7 @@ class UsersTest {
 
     private static final class IndexedNames extends Names {
         private final TableIndex<String, String> byLowerCase =
-                names.index("by-lower-case", (name, unused) -> Key.of(name.toLowerCase(Locale.ROOT)));
+                names.index("by-lower-case", (name, _) -> Key.of(name.toLowerCase(Locale.ROOT)));
 
         @Override
         protected String execute(String name) {

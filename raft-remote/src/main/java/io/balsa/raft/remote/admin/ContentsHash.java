@@ -48,7 +48,7 @@ final class ContentsHash extends OutputStream {
     private OutputStream begin(String name) {
         drain();
         boolean listed = parts.containsKey(name) || (parts.size() < MAX_PARTS && name.length() <= MAX_NAME_CHARS);
-        current = parts.computeIfAbsent(listed ? name : OTHER_PARTS, unused -> sha256());
+        current = parts.computeIfAbsent(listed ? name : OTHER_PARTS, _ -> sha256());
         if (!listed) {
             current.update((name.length() + ":" + name).getBytes(UTF_8));
         }

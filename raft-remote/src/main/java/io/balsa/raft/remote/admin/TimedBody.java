@@ -24,7 +24,7 @@ final class TimedBody implements BodySubscriber<byte[]> {
 
     @Override
     public void onSubscribe(Flow.Subscription subscription) {
-        var unused = bytes.getBody()
+        var _ = bytes.getBody()
                 .toCompletableFuture()
                 .orTimeout(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
                 .whenComplete((received, failure) -> {

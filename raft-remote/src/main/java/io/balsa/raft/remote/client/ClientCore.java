@@ -91,7 +91,7 @@ public final class ClientCore {
         watches = new Watches(environment, delivery);
         applicationQuota = new Quota(settings);
         directQuota = new Quota(settings);
-        var unused = terminated.thenRun(() -> runCallback(() -> callbacksEnded.complete(null)));
+        var _ = terminated.thenRun(() -> runCallback(() -> callbacksEnded.complete(null)));
         tasks.execute(this::probe);
     }
 
@@ -103,7 +103,7 @@ public final class ClientCore {
     /** Applies a command exactly once. Its first attempt carries the follow-up. */
     public CompletableFuture<Applied> proposeAndFollow(int group, byte[] command, FollowUp followUp) {
         CompletableFuture<Applied> result = propose(group, Traffic.COMMANDS, command, followUp, Completion.DIRECT);
-        var unused = result.whenComplete((applied, failure) -> {
+        var _ = result.whenComplete((applied, failure) -> {
             if (failure != null) {
                 followUp.end();
             }
@@ -298,7 +298,7 @@ public final class ClientCore {
             task.run();
         } catch (RuntimeException | Error e) {
             LOG.error("The client of cluster {} failed and is closing", settings.cluster(), e);
-            var unused = close();
+            var _ = close();
         }
     }
 
@@ -327,7 +327,7 @@ public final class ClientCore {
                 sessions.values().forEach(GroupSession::stop);
                 watches.stop();
                 delivery.failAll();
-                var unused = CompletableFuture.allOf(sessions.values().stream()
+                var _ = CompletableFuture.allOf(sessions.values().stream()
                                 .map(GroupSession::end)
                                 .toArray(CompletableFuture<?>[]::new))
                         .whenComplete((done, failure) -> terminated.complete(null));

@@ -318,7 +318,7 @@ final class GroupSession {
             if (nowNanos - lastUseNanos < IDLE_NANOS) {
                 return true;
             }
-            var unused = send(session, new SessionRequest.KeepAlive(session.id, session.sequences.acknowledgedUpTo()));
+            var _ = send(session, new SessionRequest.KeepAlive(session.id, session.sequences.acknowledgedUpTo()));
         }
         mostInFlight = 0;
         return false;

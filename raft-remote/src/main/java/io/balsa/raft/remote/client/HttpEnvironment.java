@@ -156,7 +156,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
 
     @Override
     public void schedule(long delayNanos, Runnable task) {
-        var unused = executor.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        var _ = executor.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -208,7 +208,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
             running.isWithdrawing = true;
             String header = new Withdrawal(id, items).encode();
             Attempt attempt = new Attempt(Exchange.BATCH, replies -> {}, ending -> running.isWithdrawing = false);
-            var unused = post(
+            var _ = post(
                     endpoint, emptyBatch, timeoutNanos, headers -> headers.add(Withdrawal.HEADER, header), attempt);
         }
     }
@@ -243,7 +243,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                     .onRequestSuccess(sent -> attempt.uploaded = true);
             request.send(attempt);
             return () -> {
-                var unused = request.abort(new TimeoutException("the endpoint does not reply"));
+                var _ = request.abort(new TimeoutException("the endpoint does not reply"));
             };
         } catch (IllegalArgumentException e) {
             attempt.onEnd.accept(new Ending(Ending.Kind.NOT_SENT, e.toString()));
@@ -344,7 +344,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                 }
                 onReplies.accept(replies);
             } catch (IllegalArgumentException e) {
-                var unused = response.abort(e);
+                var _ = response.abort(e);
             }
         }
 
@@ -352,7 +352,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         @Override
         public void onSuccess(Response response) {
             if (!hasReplies(response) && !uploaded) {
-                var unused = response.getRequest().abort(new EOFException("the request was refused"));
+                var _ = response.getRequest().abort(new EOFException("the request was refused"));
             }
         }
 

@@ -47,7 +47,7 @@ public record HostGroups(RaftHost host) implements Groups {
     /** A host that is still opening its groups would list only some of them. No group has the id -1. */
     void requireStarted() {
         try {
-            var unused = host.group(-1);
+            var _ = host.group(-1);
         } catch (GroupException running) {
             return;
         } catch (NodeStoppedException e) {

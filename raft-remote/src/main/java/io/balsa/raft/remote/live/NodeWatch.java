@@ -53,7 +53,7 @@ public final class NodeWatch implements AutoCloseable {
         // All servers sample at the same wall-clock times, so that the page can compare their logs.
         long period = LOOK_EVERY.toMillis();
         long delay = period - System.currentTimeMillis() % period;
-        var unused = watch.timer.scheduleAtFixedRate(watch::look, delay, period, TimeUnit.MILLISECONDS);
+        var _ = watch.timer.scheduleAtFixedRate(watch::look, delay, period, TimeUnit.MILLISECONDS);
         return watch;
     }
 

@@ -52,7 +52,7 @@ final class PeerWatch implements AutoCloseable {
 
     static PeerWatch start(RaftNode node, int group, AddressBook addresses, LiveStream stream) {
         PeerWatch watch = new PeerWatch(node, group, addresses, stream);
-        var unused = watch.timer.scheduleWithFixedDelay(watch::look, 0, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = watch.timer.scheduleWithFixedDelay(watch::look, 0, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
         return watch;
     }
 

@@ -127,7 +127,7 @@ final class FollowUps {
                 watch = CompletableFuture.failedFuture(e);
             }
             running.track(index, watch);
-            var unused = watch.whenComplete((change, failure) -> {
+            var _ = watch.whenComplete((change, failure) -> {
                 slots.release();
                 if (failure != null) {
                     running.add(dispatcher.readFailed(index, failure));

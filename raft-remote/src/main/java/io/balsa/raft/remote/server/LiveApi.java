@@ -61,7 +61,7 @@ public final class LiveApi implements AutoCloseable {
 
     private Response groupPage(Request request) throws IOException {
         request.caller().require(AdminApi.INSPECT, request.group());
-        var unused = nodes.apply(request.group()); // the page of a missing group would reconnect forever
+        var _ = nodes.apply(request.group()); // the page of a missing group would reconnect forever
         return PageResponses.file("");
     }
 
@@ -83,7 +83,7 @@ public final class LiveApi implements AutoCloseable {
         // A host replaces a replica that it restarts. When the stream ends, the browser reconnects to the new one.
         CompletableFuture<Void> terminated = node.terminated();
         if (!terminated.isDone()) {
-            var unused = terminated.whenCompleteAsync((none, failure) -> end(page));
+            var _ = terminated.whenCompleteAsync((none, failure) -> end(page));
         }
         return page.stream().open(() -> {
             terminated.cancel(false);

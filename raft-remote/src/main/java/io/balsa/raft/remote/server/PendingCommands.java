@@ -76,20 +76,19 @@ final class PendingCommands {
         // leader.
         if (status.leader().isEmpty()
                 || !(SessionRequest.decode(ByteBuffer.wrap(request)) instanceof SessionRequest.Command command)) {
-            var unused =
-                    NodeDoor.of(node).proposeRemote(request, patience, wakeups).whenComplete(onOutcome);
+            var _ = NodeDoor.of(node).proposeRemote(request, patience, wakeups).whenComplete(onOutcome);
             return;
         }
         Key key = new Key(node, status.term(), command.session(), command.sequence());
         Pending earlier = pending.get(key);
         if (earlier != null && earlier.command.equals(command.command())) {
             int maxRetries = LargeCommands.isLargeRequest(request) ? MAX_LARGE_RETRIES : MAX_RETRIES;
-            var unused = earlier.retry(maxRetries).whenComplete(onOutcome);
+            var _ = earlier.retry(maxRetries).whenComplete(onOutcome);
             return;
         }
         Pending first = new Pending(command.command(), NodeDoor.of(node).proposeRemote(request, patience, wakeups));
         pending.putIfAbsent(key, first);
-        var unused = first.outcome.handle((result, failure) -> {
+        var _ = first.outcome.handle((result, failure) -> {
             pending.remove(key, first);
             onOutcome.accept(result, failure);
             return null;

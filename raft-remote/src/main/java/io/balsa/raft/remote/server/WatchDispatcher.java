@@ -122,7 +122,7 @@ public final class WatchDispatcher implements AutoCloseable {
             watch = CompletableFuture.failedFuture(e);
         }
         running.track(index, watch);
-        var unused = watch.whenComplete((change, failure) -> running.add(HistoryCheck.refusal(node, item)
+        var _ = watch.whenComplete((change, failure) -> running.add(HistoryCheck.refusal(node, item)
                 .map(foreign -> dispatcher.failed(index, foreign))
                 .orElseGet(() -> failure == null ? answered(running, index, change) : failed(index, failure))));
     }

@@ -40,7 +40,7 @@ final class WatchOvertime {
             }
             int group = batch.items().get(read.item()).group();
             if (watch.isTaken() && (!earlier.containsKey(group) || hasSucceeded(earlier.get(group)))) {
-                var unused = probes.computeIfAbsent(group, id -> probe(id, read.item()));
+                var _ = probes.computeIfAbsent(group, id -> probe(id, read.item()));
                 remains = true;
             } else {
                 running.add(Reply.of(read.item(), Reply.Status.UNAVAILABLE, "no result within the attempt timeout"));

@@ -130,14 +130,14 @@ class OverloadTest {
 
     private void load(ClientCore client, int commands) {
         for (int i = 0; i < commands; i++) {
-            var unused = propose(client);
+            var _ = propose(client);
         }
     }
 
     private CompletableFuture<Applied> propose(ClientCore client) {
         int number = proposed++;
         CompletableFuture<Applied> result = client.propose(0, encode(number), Completion.ON_EXECUTOR);
-        var unused = result.handle((applied, failure) -> failure == null
+        var _ = result.handle((applied, failure) -> failure == null
                 ? acknowledged.add(number)
                 : ((RaftException) failure).outcome() == Outcome.NOT_APPLIED && notApplied.add(number));
         return result;

@@ -43,7 +43,7 @@ class SlowReadsTest {
     void manyReportsOfOneBatchDelayLookupsOnlyUntilTheyProveSlow() {
         ClientCore client = endpoints.client(30_000);
         for (int i = 0; i < 20; i++) {
-            var unused = send(client, REPORT);
+            var _ = send(client, REPORT);
         }
         endpoints.pass(1);
 
@@ -111,7 +111,7 @@ class SlowReadsTest {
     @Test
     void aTimeoutSaysThatTheQueryNeverLeftTheClient() {
         ClientCore client = endpoints.client(50);
-        var unused = CompletableFuture.allOf(send(client, REPORT), send(client, REPORT));
+        var _ = CompletableFuture.allOf(send(client, REPORT), send(client, REPORT));
         endpoints.pass(1);
 
         assertThat(timeoutOf(send(client, LOOKUP))).contains("waited in this client behind earlier requests");
@@ -120,7 +120,7 @@ class SlowReadsTest {
     private ClientCore startReports(int count) {
         ClientCore client = endpoints.client(30_000);
         for (int i = 0; i < count; i++) {
-            var unused = send(client, REPORT);
+            var _ = send(client, REPORT);
             endpoints.pass(125);
         }
         return client;

@@ -74,7 +74,7 @@ final class WatchRequestsTest implements Environment {
 
         for (int key = 0; key < 10_000; key++) {
             change(key);
-            var unused = watch(key, 4);
+            var _ = watch(key, 4);
             if (key % 20 == 19) {
                 batches.pass(2);
             }
@@ -94,7 +94,7 @@ final class WatchRequestsTest implements Environment {
 
         for (int key = 0; key < 100; key++) {
             change(key);
-            var unused = watch(key, 4);
+            var _ = watch(key, 4);
         }
         batches.pass(1);
 
@@ -132,7 +132,7 @@ final class WatchRequestsTest implements Environment {
 
     private void watchAll(int count) {
         for (int key = 0; key < count; key++) {
-            var unused = watch(key, 4);
+            var _ = watch(key, 4);
         }
         batches.pass(1);
     }
@@ -149,7 +149,7 @@ final class WatchRequestsTest implements Environment {
     /** Fails unless the endpoint holds a watch of the key, which must therefore have left without delay. */
     private void changeAndRenew(int key) {
         change(key);
-        var unused = watch(key, 4);
+        var _ = watch(key, 4);
         batches.pass(1);
     }
 

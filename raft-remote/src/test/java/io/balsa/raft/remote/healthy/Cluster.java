@@ -243,11 +243,11 @@ final class Cluster {
             host.start();
             groups = new HostGroups(host);
             if (number == SPARE) {
-                var unused = host.join(MAIN_GROUP, voters);
+                var _ = host.join(MAIN_GROUP, voters);
                 return;
             }
             for (int group = MAIN_GROUP; group <= MAIN_GROUP + workload.slowGroups(); group++) {
-                var unused = host.create(group, voters);
+                var _ = host.create(group, voters);
             }
         }
 

@@ -175,7 +175,7 @@ final class Traffic {
 
     private void repeat(Supplier<CompletableFuture<?>> call) {
         if (cluster.nowNanos() < workload.durationNanos()) {
-            var unused = call.get()
+            var _ = call.get()
                     .whenComplete((result, failure) ->
                             cluster.world.in(failure == null ? 0 : PAUSE_AFTER_FAILURE_NANOS, () -> repeat(call)));
         }
@@ -191,7 +191,7 @@ final class Traffic {
 
     private void commandOfEachCaller() {
         for (int caller = 0; caller < callers; caller++) {
-            var unused = command(caller);
+            var _ = command(caller);
         }
     }
 
@@ -242,7 +242,7 @@ final class Traffic {
         Cluster.Server leader = cluster.leader(MAIN_GROUP);
         RaftNode node = leader.node(MAIN_GROUP);
         String spare = Cluster.member(Cluster.SPARE).address();
-        var unused = call(Request.Kind.ADMINISTRATION, MAIN_GROUP, 0, request -> {
+        var _ = call(Request.Kind.ADMINISTRATION, MAIN_GROUP, 0, request -> {
             administration = request;
             return switch (workload.administration()) {
                 case NONE, SNAPSHOT -> node.snapshots().trigger();

@@ -59,7 +59,7 @@ class PendingCommandsTest {
 
     @Test
     void anotherCommandWithTheSameNumberDoesNotGetTheResult() {
-        var unused = attempt(0, 7);
+        var _ = attempt(0, 7);
         CompletableFuture<Object> other = attempt(0, 8);
 
         result.complete(new byte[0]);

@@ -95,7 +95,7 @@ final class AdminResultChecks {
             server.onOperatorRequest(call.change());
         }
         CompletableFuture<?> future = request.call().apply(node);
-        var unused = future.whenComplete((Object result, @Nullable Throwable failure) -> {
+        var _ = future.whenComplete((Object result, @Nullable Throwable failure) -> {
             try {
                 pending.remove(sent);
                 world.log(

@@ -66,7 +66,7 @@ final class BuildClient {
             byte[] command = newCommand();
             check(command, node.propose(command.clone()).thenApply(Applied::result));
         } else if (session == 0) {
-            var unused = node.sessions()
+            var _ = node.sessions()
                     .propose(new SessionRequest.Open(1_000_000).encode())
                     .thenAccept(answer -> {
                         if (session == 0 && SessionAnswer.decode(answer) instanceof SessionAnswer.Opened opened) {
@@ -96,7 +96,7 @@ final class BuildClient {
 
     private void check(byte[] command, CompletableFuture<byte[]> outcome) {
         int code = Build.failureCodeOf(command);
-        var unused = outcome.whenComplete((byte[] result, @Nullable Throwable failure) ->
+        var _ = outcome.whenComplete((byte[] result, @Nullable Throwable failure) ->
                 ledger.runRecordingViolation(() -> {
                     if (failure == null) {
                         if (Arrays.equals(result, new SessionAnswer.Failed(code).encode())) {

@@ -35,7 +35,7 @@ final class DecisionEvents implements EventLogger {
     void subscribe() {
         if (!subscribed) {
             subscribed = true;
-            var unused = events.add(this);
+            var _ = events.add(this);
         }
     }
 

@@ -110,7 +110,7 @@ final class Deployments {
         run.readers()
                 .ifPresent(readers ->
                         readUntilQuarantined(readers, victim, run.world().nowNanos() + boundNanos));
-        var unused = succeeds(node -> {
+        var _ = succeeds(node -> {
             byte[] command = (Build.VERSIONED + "last").getBytes(StandardCharsets.UTF_8);
             run.workload().ledger().propose(command);
             return node.propose(command.clone());

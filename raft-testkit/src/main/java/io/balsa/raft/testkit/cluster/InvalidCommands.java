@@ -96,15 +96,14 @@ final class InvalidCommands {
                                         /* acknowledgedUpTo= */ 0,
                                         ByteBuffer.wrap(command))
                                 .encode());
-        var unused =
-                result.whenComplete((Object done, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {
-                    if (failure != null) {
-                        ledger.onFailed(command, failure);
-                        if (Ledger.raftException(failure).orElseThrow() instanceof ProposalRefusedException refused
-                                && refused.reason() == ProposalRefusedException.Reason.INVALID) {
-                            run.coverage().count(acceptedBy == 0 ? Counter.INVALID_REFUSED : Counter.INVALID_FORWARDED);
-                        }
-                    }
-                }));
+        var _ = result.whenComplete((Object done, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {
+            if (failure != null) {
+                ledger.onFailed(command, failure);
+                if (Ledger.raftException(failure).orElseThrow() instanceof ProposalRefusedException refused
+                        && refused.reason() == ProposalRefusedException.Reason.INVALID) {
+                    run.coverage().count(acceptedBy == 0 ? Counter.INVALID_REFUSED : Counter.INVALID_FORWARDED);
+                }
+            }
+        }));
     }
 }

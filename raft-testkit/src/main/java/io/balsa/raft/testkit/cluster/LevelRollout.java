@@ -70,7 +70,7 @@ final class LevelRollout {
 
     private static void requestSnapshot(SimulatedServer server) {
         server.node().ifPresent(node -> {
-            var unused = node.snapshots().trigger();
+            var _ = node.snapshots().trigger();
         });
     }
 
@@ -94,7 +94,7 @@ final class LevelRollout {
             run.nemesis().crash(old.get(0), draws.between(0, RETRY_NANOS), draws);
         } else if (!active) {
             run.nemesis().leader().flatMap(SimulatedServer::node).ifPresent(leader -> {
-                var unused = leader.features().activate(target).thenRun(() -> {
+                var _ = leader.features().activate(target).thenRun(() -> {
                     run.world().log("operator", () -> "has activated application level " + target.application());
                     active = true;
                 });

@@ -56,7 +56,7 @@ final class PolicyOperator {
         anyLeader().ifPresent(leader -> {
             Membership membership = leader.core().membership();
             if (membership.isLearner(id) || membership.voters().size() >= 3) {
-                var unused = change(action, leader, MembershipChange.begin().remove(id))
+                var _ = change(action, leader, MembershipChange.begin().remove(id))
                         .thenRun(() -> cluster.count(PolicyCounter.OPERATOR_REMOVAL));
             }
         });
@@ -84,7 +84,7 @@ final class PolicyOperator {
                 ManagedServer added =
                         absent.get(draws.nextBoolean() ? absent.size() - 1 : draws.nextInt(absent.size()));
                 Member member = Plan.member(added.simulated.number());
-                var unused = change(action, leader, MembershipChange.begin().addVoter(member));
+                var _ = change(action, leader, MembershipChange.begin().addVoter(member));
             }
         });
     }

@@ -59,7 +59,7 @@ final class TimeRollout {
 
     private void requestActivation() {
         run.nemesis().leader().flatMap(SimulatedServer::node).ifPresent(leader -> {
-            var unused = leader.features()
+            var _ = leader.features()
                     .activate(TARGET)
                     .thenRun(() -> run.coverage().count(Counter.TIME_ACTIVATED));
         });

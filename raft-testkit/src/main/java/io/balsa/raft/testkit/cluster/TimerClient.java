@@ -59,7 +59,7 @@ final class TimerClient {
     /** Proposes a time entry as a client. If a leader appended it, log time would jump ahead (T2). */
     private void forgeTime(RaftNode node) {
         try {
-            var unused = node.sessions().propose(TimeEntries.encode(FORGED_MILLIS));
+            var _ = node.sessions().propose(TimeEntries.encode(FORGED_MILLIS));
         } catch (IllegalArgumentException refusal) {
             run.coverage().count(Counter.FORGED_TIME_REFUSED);
         }
@@ -67,7 +67,7 @@ final class TimerClient {
 
     private void setRandomTimers(SimulatedServer server) {
         server.node().ifPresent(node -> {
-            var unused = setTimers(node, draws.logUniform(1, MAX_DELAY_MILLIS), randomCount());
+            var _ = setTimers(node, draws.logUniform(1, MAX_DELAY_MILLIS), randomCount());
         });
     }
 

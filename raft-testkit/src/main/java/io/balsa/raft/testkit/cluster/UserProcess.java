@@ -211,7 +211,7 @@ final class UserProcess implements ClientProcess {
         }
 
         private void arrive() {
-            var unused = attempt()
+            var _ = attempt()
                     .whenComplete((T value, @Nullable Throwable failure) ->
                             transmit(() -> runWhenAwake(() -> onReply(value, failure))));
         }

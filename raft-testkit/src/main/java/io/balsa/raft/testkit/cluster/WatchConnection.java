@@ -98,7 +98,7 @@ final class WatchConnection implements ServiceChannel {
         long minIndex = registers.minWatchedIndex();
         Call sent = new Call(server, node.get(), request.apply(node.get()), new CompletableFuture<>());
         call = sent;
-        var unused = sent.reply.handle((answer, failure) -> sent.request.cancel(false));
+        var _ = sent.reply.handle((answer, failure) -> sent.request.cancel(false));
         var unusedToo = sent.request.whenComplete((answer, failure) -> registers
                 .ledger()
                 .runRecordingViolation(() -> {

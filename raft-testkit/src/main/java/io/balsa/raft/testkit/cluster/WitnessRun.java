@@ -203,7 +203,7 @@ final class WitnessRun {
                 throw new Violation("X6", "all members are back, but " + witness + " keeps entry " + index);
             }
             witness.node().ifPresent(node -> {
-                var unused = node.snapshots().trigger();
+                var _ = node.snapshots().trigger();
             });
             run.advance(plan.config().electionTimeout().toNanos());
         }

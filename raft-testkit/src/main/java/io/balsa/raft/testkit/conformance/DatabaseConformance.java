@@ -57,7 +57,7 @@ public final class DatabaseConformance {
          * @throws AssertionError if the state machine breaks the rule or throws; the message begins with the check's name
          */
         public void run(DatabaseUnderTest<?> subject, Path directory) {
-            var unused = ApplicationLevel.callAt(1, () -> {
+            var _ = ApplicationLevel.callAt(1, () -> {
                 runBody(subject, directory);
                 return this;
             });

@@ -49,7 +49,7 @@ final class ClusterClient {
     CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         CompletableFuture<byte[]> result = read(policy, query, 1, ended);
-        var unused = result.handle((answer, failure) -> ended.complete(null));
+        var _ = result.handle((answer, failure) -> ended.complete(null));
         return result;
     }
 
@@ -60,7 +60,7 @@ final class ClusterClient {
             return CompletableFuture.failedFuture(new CancellationException());
         }
         CompletableFuture<byte[]> request = atLeader(node -> node.query(policy, query));
-        var unused = ended.thenRun(() -> request.cancel(false));
+        var _ = ended.thenRun(() -> request.cancel(false));
         return request.exceptionallyCompose(failure -> {
             Optional<CompletionStage<SessionChannel>> delay =
                     failure instanceof RaftException ? retry.after(channel, attempt, failure) : Optional.empty();

@@ -117,7 +117,7 @@ public final class Reader {
             pendingSlow++;
             threads.orElseThrow().beforeSlowQuery();
         }
-        var unused = node.query(policy, scan.encode()).handle((byte[] answer, @Nullable Throwable failure) -> {
+        var _ = node.query(policy, scan.encode()).handle((byte[] answer, @Nullable Throwable failure) -> {
             pending--;
             if (isSlow) {
                 pendingSlow--;

@@ -86,7 +86,7 @@ final class ClientChannel implements SessionChannel {
         }
         attempts.add(attempt);
         byte[] sent = request.clone();
-        var unused = node.sessions().propose(request).whenComplete((byte[] bytes, @Nullable Throwable failure) -> {
+        var _ = node.sessions().propose(request).whenComplete((byte[] bytes, @Nullable Throwable failure) -> {
             attempts.remove(attempt);
             if (failure == null) {
                 ledger.runRecordingViolation(() -> recordIfExecuted(sent, bytes));

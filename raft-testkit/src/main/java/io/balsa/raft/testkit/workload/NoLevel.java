@@ -29,7 +29,7 @@ public final class NoLevel {
     }
 
     public static <E extends Exception> void run(Action<E> code) throws E {
-        var unused = call(() -> {
+        var _ = call(() -> {
             code.run();
             return true;
         });

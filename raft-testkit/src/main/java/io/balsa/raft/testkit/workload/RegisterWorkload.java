@@ -255,7 +255,7 @@ public final class RegisterWorkload implements Workload {
             return;
         }
         SessionClient.Listener listener = listener(call.clock());
-        var unused = call.node()
+        var _ = call.node()
                 .propose(command.clone())
                 .handle(ledger.checking((Applied applied, @Nullable Throwable failure) -> {
                     if (failure != null) {
@@ -311,7 +311,7 @@ public final class RegisterWorkload implements Workload {
         long id = history.beginGet(call.client(), key, call.nowNanos());
         // Without leases, a lease read is served like any linearizable read.
         ReadPolicy policy = call.draws().chance(leases ? 0.5 : 0.1) ? ReadPolicy.LEASE : ReadPolicy.LINEARIZABLE;
-        var unused = query(call, policy, 0, key).handle(ledger.checking((Seen seen, @Nullable Throwable failure) -> {
+        var _ = query(call, policy, 0, key).handle(ledger.checking((Seen seen, @Nullable Throwable failure) -> {
             if (failure != null) {
                 Ledger.requireRaftException(failure);
                 ledger.outcomes().count(Kind.READ_REFUSED);
@@ -356,7 +356,7 @@ public final class RegisterWorkload implements Workload {
 
     /** A local read may be stale, but must see a state that existed, at {@code minIndex} or later. */
     private void readLocally(ClientOperation call, String key, long minIndex) {
-        var unused = query(call, ReadPolicy.LOCAL, minIndex, key)
+        var _ = query(call, ReadPolicy.LOCAL, minIndex, key)
                 .handle(ledger.checking((Seen seen, @Nullable Throwable failure) -> {
                     if (failure == null) {
                         ledger.outcomes().count(Kind.READ_LOCALLY);
@@ -379,7 +379,7 @@ public final class RegisterWorkload implements Workload {
         long minIndex = own ? lastWritten.getOrDefault(call.client(), 0L) : ledger.minVisibleIndex();
         CompletableFuture<?> waiting =
                 own ? call.node().awaitApplied(minIndex) : call.node().barrier();
-        var unused = waiting.handle(ledger.checking((Object ignored, @Nullable Throwable failure) -> {
+        var _ = waiting.handle(ledger.checking((Object ignored, @Nullable Throwable failure) -> {
             if (failure != null) {
                 Ledger.requireRaftException(failure);
                 ledger.outcomes().count(Kind.READ_REFUSED);

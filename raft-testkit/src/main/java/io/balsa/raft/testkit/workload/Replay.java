@@ -98,7 +98,7 @@ final class Replay<M extends StateMachine> {
         }
         if (reply.hasResult() && machine instanceof TimedStateMachine timed && timed.usesTime()) {
             try {
-                var unused = machines.watch(uses, () -> entry.position().read(timed::nextDeadline));
+                var _ = machines.watch(uses, () -> entry.position().read(timed::nextDeadline));
             } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError reportedByDeadlines) {
                 // Only its reads matter here.
             }

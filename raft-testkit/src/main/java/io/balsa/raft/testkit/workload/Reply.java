@@ -116,7 +116,7 @@ final class Reply {
                 try {
                     if (!failed.containsKey(offset)) {
                         Command command = get(offset);
-                        var unused = ChangeScope.runCommand(() -> {
+                        var _ = ChangeScope.runCommand(() -> {
                             action.accept(command);
                             return command;
                         });

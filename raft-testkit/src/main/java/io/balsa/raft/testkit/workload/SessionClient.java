@@ -134,7 +134,7 @@ final class SessionClient {
         // Some sessions are short enough to expire while their client is waiting.
         long lifetimeEntries = draws.chance(0.4) ? draws.logUniform(5, 100) : draws.logUniform(500, 100_000);
         int attempts = draws.nextBoolean() ? 1 : 2 + draws.nextInt(3);
-        var unused = RaftSession.open(channel, lifetimeEntries, immediateRetries(attempts))
+        var _ = RaftSession.open(channel, lifetimeEntries, immediateRetries(attempts))
                 .whenComplete((RaftSession session, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {
                     opening = Optional.empty();
                     if (failure == null) {
@@ -177,7 +177,7 @@ final class SessionClient {
 
     private void awaitOutcome(
             OpenSession current, long sequence, CompletableFuture<Applied> answer, ClientOperation call) {
-        var unused = answer.whenComplete((Applied applied, @Nullable Throwable failure) ->
+        var _ = answer.whenComplete((Applied applied, @Nullable Throwable failure) ->
                 ledger.runRecordingViolation(() -> {
                     if (!current.channel.hasEnded() && current.unresolved.containsKey(sequence)) {
                         onOutcome(current, sequence, applied, failure);
@@ -210,14 +210,13 @@ final class SessionClient {
     }
 
     private void awaitMaintenance(OpenSession current, CompletableFuture<Void> answer, ClientOperation call) {
-        var unused =
-                answer.whenComplete((Void ignored, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {
-                    if (failure != null) {
-                        requireExpectedFailure(failure);
-                        dropIfExpired(current, failure);
-                    }
-                    call.done().run();
-                }));
+        var _ = answer.whenComplete((Void ignored, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {
+            if (failure != null) {
+                requireExpectedFailure(failure);
+                dropIfExpired(current, failure);
+            }
+            call.done().run();
+        }));
     }
 
     /** Simulates a crash of the client, and resumes the session from its saved state on a new channel. */
@@ -258,7 +257,7 @@ final class SessionClient {
     }
 
     private void send(ClientOperation call, byte[] request, Consumer<SessionAnswer> check) {
-        var unused = call.node()
+        var _ = call.node()
                 .sessions()
                 .propose(request.clone())
                 .whenComplete((byte[] answer, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {

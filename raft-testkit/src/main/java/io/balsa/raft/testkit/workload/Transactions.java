@@ -23,7 +23,7 @@ final class Transactions {
             NoLevel.run(() -> database.open((key, value) -> {
                 throw new IllegalStateException("the database is not new: give each state machine its own files");
             }));
-            var unused = ApplicationLevel.callAt(1, () -> {
+            var _ = ApplicationLevel.callAt(1, () -> {
                 database.clear();
                 commitRestore(database);
                 return database;

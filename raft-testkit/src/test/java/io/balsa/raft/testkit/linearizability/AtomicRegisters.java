@@ -58,7 +58,7 @@ final class AtomicRegisters {
         while (history.size() < operations) {
             now++;
             if (!delayedRequests.isEmpty() && draws.chance(0.02)) {
-                var unused = store.apply(delayedRequests.remove(draws.nextInt(delayedRequests.size())));
+                var _ = store.apply(delayedRequests.remove(draws.nextInt(delayedRequests.size())));
             }
             act(clients.get(draws.nextInt(clients.size())));
         }

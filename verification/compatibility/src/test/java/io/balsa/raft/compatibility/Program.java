@@ -30,7 +30,7 @@ final class Program implements AutoCloseable {
                 .with("-cp", build.classPath(), main.getName())
                 .with(arguments)
                 .start(directory, build.name(), (child, line) -> replies.add(line));
-        var unused = process.lastLineRead().thenRun(() -> replies.add("the program exited"));
+        var _ = process.lastLineRead().thenRun(() -> replies.add("the program exited"));
     }
 
     /** Sends a line and waits until the program has run it. */

@@ -90,7 +90,7 @@ final class Resources {
     <T> void expect(String request, CompletableFuture<T> future) {
         Object key = new Object();
         open.put(key, "future of " + request);
-        var unused = future.whenComplete((value, failure) -> {
+        var _ = future.whenComplete((value, failure) -> {
             if (failure == null) {
                 totals.merge(request, 1, Integer::sum);
             } else {

@@ -193,7 +193,7 @@ final class Round {
          */
         private void chain(RaftNode node, SplittableRandom choices, int length) {
             if (length > 0) {
-                var unused = anyRequest(node, choices)
+                var _ = anyRequest(node, choices)
                         .whenComplete((value, failure) -> attempt(() -> chain(node, choices, length - 1)));
             }
         }

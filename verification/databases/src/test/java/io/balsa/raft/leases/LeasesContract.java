@@ -143,7 +143,7 @@ abstract class LeasesContract<S extends TimedStateMachine> {
         assertThat(direct.read("live").join()).isZero();
 
         // Both commands are committed while the leader's apply thread is held, so one transaction takes them.
-        var unused = direct.propose(HOLD);
+        var _ = direct.propose(HOLD);
         held.join();
         CompletableFuture<Long> granted = direct.propose(HOUR);
         CompletableFuture<Long> failing = direct.propose(FAIL);

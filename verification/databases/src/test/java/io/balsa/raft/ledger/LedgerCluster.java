@@ -125,8 +125,7 @@ final class LedgerCluster implements AutoCloseable {
                 String[] words = line.split(" ", 2);
                 reply(words[0]).complete(words[words.length - 1]);
             });
-            var unused =
-                    process.lastLineRead().thenRun(() -> replies.values().forEach(reply -> reply.complete(EXITED)));
+            var _ = process.lastLineRead().thenRun(() -> replies.values().forEach(reply -> reply.complete(EXITED)));
         }
 
         CompletableFuture<String> reply(String id) {

@@ -84,7 +84,7 @@ final class ListServer implements AutoCloseable {
                         .backupDirectory(home.resolve("downloads"))
                         .start()) {
             System.out.println("serving " + endpoint.uri());
-            var unused = System.in.readAllBytes();
+            var _ = System.in.readAllBytes();
         }
     }
 

@@ -176,7 +176,7 @@ class RecoveryPointDrillTest {
     }
 
     private void keepWriting(RaftClient client) {
-        var unused = write(client, 100).thenRunAsync(() -> keepWriting(client));
+        var _ = write(client, 100).thenRunAsync(() -> keepWriting(client));
     }
 
     private CompletableFuture<Void> write(RaftClient client, int bytes) {

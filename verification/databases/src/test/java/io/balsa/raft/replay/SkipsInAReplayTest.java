@@ -84,7 +84,7 @@ class SkipsInAReplayTest {
                 .backup(append(leader, 1), directory.resolve("backup"))
                 .join();
         append(leader, 2);
-        var unused = leader.propose(command(POISON));
+        var _ = leader.propose(command(POISON));
         ApplyFailure failure = soon().until(() -> facts(leader).applyFailure(), Optional::isPresent)
                 .orElseThrow();
         List.of(1, 2, 3).forEach(nodes::stop);

@@ -161,7 +161,7 @@ class AbandonedQueryTest {
                 awaitRunning(0);
             }
             try (RaftClient closing = clientOf(endpoint, LONG)) {
-                var unused = closing.typed(PROTOCOL).read(Reports.REPORT);
+                var _ = closing.typed(PROTOCOL).read(Reports.REPORT);
                 awaitRunning(1);
             }
 

@@ -90,7 +90,7 @@ final class FaultyCluster implements AutoCloseable {
                 .transport(new PausingTransport(id))
                 .stateMachine(store.machine(
                         directory.resolve("store-" + id), new Versions(() -> history.count("query on a view")))));
-        var unused = node.events().subscribe(EventLevel.INFO, 1_000, event -> {
+        var _ = node.events().subscribe(EventLevel.INFO, 1_000, event -> {
             if (event instanceof SnapshotEvent.Completed) {
                 history.count("restore");
             }
@@ -111,7 +111,7 @@ final class FaultyCluster implements AutoCloseable {
             Semaphore slots = new Semaphore(outstanding);
             while (!done) {
                 if (slots.tryAcquire()) {
-                    var unused = request.apply(servers.get(id)).thenRun(slots::release);
+                    var _ = request.apply(servers.get(id)).thenRun(slots::release);
                 }
                 LockSupport.parkNanos(gap.toNanos());
             }

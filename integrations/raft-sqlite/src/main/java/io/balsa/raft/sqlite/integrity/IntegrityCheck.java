@@ -127,7 +127,7 @@ public final class IntegrityCheck extends ProgressHandler {
         if (!check(Integer.toString(Integer.MAX_VALUE))) {
             // For example, a virtual table needs an extension. That must not hide the other tables.
             for (String table : column("SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0")) {
-                var unused = check("'" + table.replace("'", "''") + "'");
+                var _ = check("'" + table.replace("'", "''") + "'");
             }
         }
     }

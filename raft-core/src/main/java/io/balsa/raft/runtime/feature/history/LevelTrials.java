@@ -71,7 +71,7 @@ public final class LevelTrials {
     /** Tries a snapshot at this library level, while commands go on (ADR 236). The future gets the snapshot's failure, if any. */
     CompletableFuture<Optional<Exception>> trySnapshot(int libraryLevel) {
         CompletableFuture<Optional<Exception>> outcome = new CompletableFuture<>();
-        var unused = outcome.whenComplete((failure, abandoned) -> wake.run());
+        var _ = outcome.whenComplete((failure, abandoned) -> wake.run());
         CompletableFuture<Boolean> read = new CompletableFuture<>();
         var unusedToo = read.exceptionally(outcome::completeExceptionally);
         LongFunction<Boolean> start = applied -> {
@@ -182,7 +182,7 @@ public final class LevelTrials {
 
         private void start() {
             CompletableFuture<Boolean> read = new CompletableFuture<>();
-            var unused = read.whenComplete((started, failure) -> {
+            var _ = read.whenComplete((started, failure) -> {
                 if (failure != null) {
                     end(Optional.of(failure));
                 }
@@ -223,7 +223,7 @@ public final class LevelTrials {
 
         private void runUntilAbandoned(Runnable work) {
             FutureTask<Boolean> task = new FutureTask<>(() -> run(work), true);
-            var unused = outcome.whenComplete((ended, abandoned) -> {
+            var _ = outcome.whenComplete((ended, abandoned) -> {
                 if (abandoned != null) {
                     task.cancel(true);
                 }

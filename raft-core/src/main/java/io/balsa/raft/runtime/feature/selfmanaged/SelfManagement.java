@@ -133,7 +133,7 @@ public final class SelfManagement implements Duty, MessageFilter {
 
     private void receive(NodeId from, JoinMessage message) {
         if (message instanceof Greeting greeting) {
-            var unused = Stamp.of(greeting.stamp()); // an invalid stamp must not reach the consensus thread
+            var _ = Stamp.of(greeting.stamp()); // an invalid stamp must not reach the consensus thread
         }
         if (queued.incrementAndGet() <= MAX_QUEUED) {
             inbox.put(new Received(from, message));

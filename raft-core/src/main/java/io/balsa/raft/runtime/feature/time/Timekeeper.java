@@ -159,7 +159,7 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
         long nowNanos = clock.nanoTime();
         busyNanos = nowNanos;
         if (stampedIndex == 0 || nowNanos - countedUntilNanos >= RESOLUTION_NANOS) {
-            var unused = append(nowNanos, cycle); // if the core refuses the time entry, it also refuses the commands
+            var _ = append(nowNanos, cycle); // if the core refuses the time entry, it also refuses the commands
         }
     }
 

@@ -54,11 +54,10 @@ final class WatchedNode implements AutoCloseable {
 
     void apply(String command) {
         try {
-            var unused =
-                    application.apply(new Command(1, 1, 1, ByteBuffer.wrap(command.getBytes(UTF_8))), (at, thrown) -> {
-                        var unusedToo = application.changes().undo();
-                        return thrown;
-                    });
+            var _ = application.apply(new Command(1, 1, 1, ByteBuffer.wrap(command.getBytes(UTF_8))), (at, thrown) -> {
+                var unusedToo = application.changes().undo();
+                return thrown;
+            });
         } catch (CommandFailedException undone) {
             // An outcome like any other.
         }
@@ -98,7 +97,7 @@ final class WatchedNode implements AutoCloseable {
 
     void serveOnce() {
         watches.collect();
-        var unused = watches.serve(application);
+        var _ = watches.serve(application);
     }
 
     /** Works until only the ends of the waits are left. */

@@ -161,7 +161,7 @@ final class DemoServers implements AutoCloseable {
      */
     private void watchProcess(long id) {
         Process process = cluster.process(id);
-        var unused = process.onExit()
+        var _ = process.onExit()
                 .thenRunAsync(() -> onExit(id, process), watch -> new Thread(watch, "kv-demo-watch-" + id).start());
     }
 

@@ -25,7 +25,7 @@ final class SteadyLoad implements AutoCloseable {
         SteadyLoad load = new SteadyLoad();
         for (int i = 1; i <= WRITERS; i++) {
             Writer writer = new Writer(servers, i);
-            var unused = load.threads.scheduleWithFixedDelay(writer::write, 0, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = load.threads.scheduleWithFixedDelay(writer::write, 0, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
         }
         return load;
     }

@@ -52,7 +52,7 @@ final class Capacity {
     void stop(Duration grace) {
         stopping = true;
         try {
-            var unused = requests.tryAcquire(MAX_REQUESTS, grace.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = requests.tryAcquire(MAX_REQUESTS, grace.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -116,7 +116,7 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
         }
         if (RequestBody.shouldWait(head, capacity) && System.nanoTime() - sinceNanos < capacity.transferNanos / 2) {
             state = State.QUEUED;
-            var unused = channel.eventLoop().schedule(() -> begin(head), QUEUE_POLL_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = channel.eventLoop().schedule(() -> begin(head), QUEUE_POLL_MILLIS, TimeUnit.MILLISECONDS);
             return;
         }
         receiving = new Request(this, head);
@@ -174,7 +174,7 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     void close() {
-        var unused = channel.close();
+        var _ = channel.close();
     }
 
     @Override

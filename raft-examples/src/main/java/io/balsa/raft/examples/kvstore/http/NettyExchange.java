@@ -195,7 +195,7 @@ final class NettyExchange implements Exchange {
         @Override
         public void flush() throws IOException {
             if (unsentHead != null) {
-                var unused = connection.channel.write(unsentHead);
+                var _ = connection.channel.write(unsentHead);
                 unsentHead = null;
             }
             try {

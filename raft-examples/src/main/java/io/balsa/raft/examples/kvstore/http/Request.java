@@ -118,7 +118,7 @@ final class Request {
 
     private void inviteBody() {
         if (HttpUtil.is100ContinueExpected(head)) {
-            var unused = connection.channel.writeAndFlush(
+            var _ = connection.channel.writeAndFlush(
                     new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         }
     }
@@ -211,7 +211,7 @@ final class Request {
         EventLoop loop = connection.channel.eventLoop();
         if (loop.inEventLoop()) {
             Future<?> timer = loop.schedule(() -> future.cancel(false), limit.toNanos(), TimeUnit.NANOSECONDS);
-            var unused = future.whenComplete((result, failure) -> loop.execute(() -> {
+            var _ = future.whenComplete((result, failure) -> loop.execute(() -> {
                 timer.cancel(false);
                 run(next);
             }));

@@ -36,7 +36,7 @@ public final class ExpiryTicker implements AutoCloseable {
     /** Starts checking this node's keys for expiry. */
     public static ExpiryTicker start(RaftNode node, KvState state) {
         ExpiryTicker ticker = new ExpiryTicker(node, state);
-        var unused = ticker.timer.scheduleWithFixedDelay(
+        var _ = ticker.timer.scheduleWithFixedDelay(
                 ticker::tickIfDue, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         return ticker;
     }
@@ -47,7 +47,7 @@ public final class ExpiryTicker implements AutoCloseable {
             return;
         }
         byte[] tick = KvCodec.encode(new KvCommand.Stamped(now, new KvCommand.Tick()));
-        var unused = node.propose(tick).whenComplete((applied, failure) -> tickPending.set(false));
+        var _ = node.propose(tick).whenComplete((applied, failure) -> tickPending.set(false));
     }
 
     @Override

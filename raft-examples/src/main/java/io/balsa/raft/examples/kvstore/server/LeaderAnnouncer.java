@@ -59,7 +59,7 @@ final class LeaderAnnouncer implements AutoCloseable {
         if (!due || !proposalPending.compareAndSet(false, true)) {
             return;
         }
-        var unused = node.propose(announcement.clone()).whenComplete((applied, failure) -> {
+        var _ = node.propose(announcement.clone()).whenComplete((applied, failure) -> {
             if (failure == null) {
                 announcedTerm = status.term();
             }

@@ -117,7 +117,7 @@ final class KvTable {
         valueBytes += sign * (long) entry.value().length();
         if (entry.expiresAt() != KvEntry.NEVER) {
             Due one = new Due(entry.expiresAt(), key);
-            boolean unused = sign > 0 ? due.add(one) : due.remove(one);
+            boolean _ = sign > 0 ? due.add(one) : due.remove(one);
             nextDue = due.isEmpty() ? KvEntry.NEVER : due.first().at();
         }
     }

@@ -107,7 +107,7 @@ public final class FakeNode implements RaftNode {
     private <T> CompletableFuture<T> pending() {
         CompletableFuture<T> future = new CompletableFuture<>();
         pendingRequests.incrementAndGet();
-        var unused = future.whenComplete((value, cancelled) -> pendingRequests.decrementAndGet());
+        var _ = future.whenComplete((value, cancelled) -> pendingRequests.decrementAndGet());
         return future;
     }
 

@@ -157,13 +157,12 @@ public final class PeerLinks implements StreamListener, ListedPeers {
     public void identify(NodeId peer, Address address, LongConsumer onIncarnation) {
         if (identifying.add(peer)) {
             Dialer dialer = services.dialer();
-            var unused = dialer.probe(address, peer, StreamKind.MAIN, NO_SESSION)
-                    .whenComplete((response, failure) -> {
-                        identifying.remove(peer);
-                        if (failure == null) {
-                            dialer.incarnationOf(response, peer).ifPresent(onIncarnation::accept);
-                        }
-                    });
+            var _ = dialer.probe(address, peer, StreamKind.MAIN, NO_SESSION).whenComplete((response, failure) -> {
+                identifying.remove(peer);
+                if (failure == null) {
+                    dialer.incarnationOf(response, peer).ifPresent(onIncarnation::accept);
+                }
+            });
         }
     }
 

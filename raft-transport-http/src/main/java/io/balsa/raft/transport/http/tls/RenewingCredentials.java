@@ -55,7 +55,7 @@ final class RenewingCredentials implements Supplier<Credentials> {
 
     /** Why the last two reloads have failed. Reloads if that is due, so that the result does not depend on handshakes. */
     synchronized Optional<String> checkRenewal() {
-        var unused = get();
+        var _ = get();
         return lastingFailure;
     }
 

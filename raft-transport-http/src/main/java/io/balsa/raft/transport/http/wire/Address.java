@@ -33,7 +33,7 @@ public record Address(String host, int port) {
             throw new IllegalArgumentException("'" + text + "' cannot be used: port 0 is only for listening");
         }
         try {
-            var unused = parsed.toUri(); // throws if no URI can hold the host
+            var _ = parsed.toUri(); // throws if no URI can hold the host
             Address address = of(parsed);
             // A TLS server name has no trailing dot (RFC 6066, section 3), and the JDK's client does not remove it.
             return tls ? new Address(address.host.replaceFirst("\\.$", ""), address.port) : address;

@@ -207,7 +207,7 @@ class WireFuzzTest {
     }
 
     private long allocatedBy(Runnable work) {
-        long self = Thread.currentThread().getId();
+        long self = Thread.currentThread().threadId();
         long before = threads.getThreadAllocatedBytes(self);
         work.run();
         return threads.getThreadAllocatedBytes(self) - before;

@@ -65,7 +65,7 @@ public final class Alarms implements Counters.Version {
             @Override
             public void advance(long now) {
                 if (nextDeadline() <= now) {
-                    var unused = counters.apply(ring());
+                    var _ = counters.apply(ring());
                 }
             }
 
@@ -108,7 +108,7 @@ public final class Alarms implements Counters.Version {
             @Override
             public void advance(Connection db, long now) throws SQLException {
                 if (nextDeadline(db) <= now) {
-                    var unused = counters.apply(db, ring());
+                    var _ = counters.apply(db, ring());
                 }
             }
         };
@@ -135,7 +135,7 @@ public final class Alarms implements Counters.Version {
             @Override
             public void advance(RocksBatch batch, long now) throws RocksDBException {
                 if (nextDeadline(batch) <= now) {
-                    var unused = counters.apply(batch, ring());
+                    var _ = counters.apply(batch, ring());
                 }
             }
         };

@@ -134,7 +134,7 @@ final class Deployment {
                 .host();
         balsa("group create 0 --hosts 1=$poisoned_peer --cluster $poisoned");
         balsa("upgrade --cluster $poisoned");
-        var unused = host.group(0).propose(FailingCounters.POISON.getBytes(UTF_8));
+        var _ = host.group(0).propose(FailingCounters.POISON.getBytes(UTF_8));
     }
 
     private String balsa(String line) {

@@ -129,7 +129,7 @@ class ReplaySimulationTest {
                         run.plan().timing().chaosNanos() / 30,
                         () -> run.servers() // an early backup, which precedes the rollouts
                                 .forEach(server -> server.node().ifPresent(node -> {
-                                    var unused = node.snapshots().trigger();
+                                    var _ = node.snapshots().trigger();
                                 })));
         run.runPhases();
 

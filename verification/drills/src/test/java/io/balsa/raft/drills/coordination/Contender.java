@@ -61,7 +61,7 @@ final class Contender {
             failure.printStackTrace();
             Runtime.getRuntime().halt(1);
         });
-        var unused = ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> System.exit(1));
+        var _ = ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> System.exit(1));
         Contender contender = new Contender(args[0].equals("client") ? connect(args[2]) : serve(args));
         if (args[1].equals("1")) {
             contender.campaign();
@@ -105,7 +105,7 @@ final class Contender {
         RaftNode node = builder.build();
         node.onLeadership(term -> System.out.println("leads " + term));
         node.start();
-        var unused = node.terminated().whenComplete((none, failure) -> System.exit(1));
+        var _ = node.terminated().whenComplete((none, failure) -> System.exit(1));
         RaftEndpoint.builder(node)
                 .listen("127.0.0.1:" + args[3])
                 .advertise("localhost:" + args[3])

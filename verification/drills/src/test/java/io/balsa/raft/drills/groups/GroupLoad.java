@@ -86,7 +86,7 @@ final class GroupLoad {
         for (Input input : nextInputs()) {
             HostProcess host = hosts.get(random.nextInt(hosts.size()));
             if (host.pending() < MAX_PENDING) {
-                var unused = send(host, input);
+                var _ = send(host, input);
             }
         }
     }

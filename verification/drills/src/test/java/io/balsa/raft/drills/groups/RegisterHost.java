@@ -97,7 +97,7 @@ final class RegisterHost {
             BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 String[] parts = line.split(" ", 2);
-                var unused = execute(parts[1])
+                var _ = execute(parts[1])
                         .exceptionally(RegisterHost::describe)
                         .thenAccept(result -> System.out.println(parts[0] + " " + result));
             }

@@ -68,7 +68,7 @@ final class RecordedLoad implements AutoCloseable {
         for (int i = 1; i <= CLIENTS; i++) {
             String name = "client-" + i;
             Random random = new Random(seeds.nextLong());
-            var unused = threads.scheduleWithFixedDelay(() -> step(name, random), 0, 20, TimeUnit.MILLISECONDS);
+            var _ = threads.scheduleWithFixedDelay(() -> step(name, random), 0, 20, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -184,10 +184,10 @@ final class MonitoredServer {
             for (int i = outstanding.get(); i < now.outstanding; i++) {
                 byte[] command = {(byte) now.millis, (byte) (i % 3)};
                 outstanding.incrementAndGet();
-                var unused = replica.propose(command).whenComplete((result, failure) -> outstanding.decrementAndGet());
+                var _ = replica.propose(command).whenComplete((result, failure) -> outstanding.decrementAndGet());
             }
         };
-        var unused = clients.scheduleWithFixedDelay(send, 0, 100, TimeUnit.MILLISECONDS);
+        var _ = clients.scheduleWithFixedDelay(send, 0, 100, TimeUnit.MILLISECONDS);
     }
 
     /** A command holds its cost in milliseconds, and a 2 if it fails. */

@@ -175,7 +175,7 @@ final class JournalNode {
             }
         });
         node.start();
-        var unused = node.terminated().whenComplete((none, failure) -> halt(failure));
+        var _ = node.terminated().whenComplete((none, failure) -> halt(failure));
         RaftEndpoint.builder(node)
                 .listen(URI.create(settings.clientAddress()).getAuthority())
                 .admin()
@@ -189,7 +189,7 @@ final class JournalNode {
             Object result = execute(words.get(1), words.subList(2, words.size()));
             CompletableFuture<?> future =
                     result instanceof CompletableFuture<?> later ? later : CompletableFuture.completedFuture(result);
-            var unused = future.whenComplete((value, failure) -> replies.println(words.get(0) + " "
+            var _ = future.whenComplete((value, failure) -> replies.println(words.get(0) + " "
                     + (failure == null ? OK + " " + JSON.writeValueAsString(value) : describe(failure))));
         }
     }

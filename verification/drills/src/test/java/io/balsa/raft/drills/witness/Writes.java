@@ -83,7 +83,7 @@ final class Writes implements AutoCloseable {
         }
         byte[] command = nextCommand();
         long fingerprint = Journal.fingerprintOf(command);
-        var unused = client.group(0).propose(command).whenComplete((applied, failure) -> {
+        var _ = client.group(0).propose(command).whenComplete((applied, failure) -> {
             if (failure == null) {
                 acknowledgedPositions.put(
                         fingerprint, ByteBuffer.wrap(applied.result()).getInt());

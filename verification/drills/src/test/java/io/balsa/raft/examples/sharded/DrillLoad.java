@@ -36,14 +36,14 @@ final class DrillLoad implements AutoCloseable {
 
     private void writeAfter(int group, long millis) {
         if (!timer.isShutdown()) {
-            var unused = timer.schedule(() -> write(group), millis, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(() -> write(group), millis, TimeUnit.MILLISECONDS);
         }
     }
 
     private void write(int group) {
         sentNanos.compareAndSet(group, 0, System.nanoTime());
         String command = acknowledged.get(group) + "=" + group;
-        var unused = client.group(group).propose(command.getBytes(UTF_8)).whenComplete((applied, failure) -> {
+        var _ = client.group(group).propose(command.getBytes(UTF_8)).whenComplete((applied, failure) -> {
             if (failure == null) {
                 longestNanos.accumulateAndGet(System.nanoTime() - sentNanos.getAndSet(group, 0), Math::max);
                 acknowledged.incrementAndGet(group);

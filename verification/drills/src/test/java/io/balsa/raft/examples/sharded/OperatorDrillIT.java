@@ -249,7 +249,7 @@ class OperatorDrillIT {
     private Path dataDirectory(String name) throws IOException {
         Path parent = directory.resolve(name);
         Path created = Files.createDirectories(parent.resolve("data"));
-        var unused = parent.toFile().setReadOnly();
+        var _ = parent.toFile().setReadOnly();
         return created;
     }
 

@@ -99,7 +99,7 @@ final class HistoryScenario {
                     .filter(store -> store.id() != leader.store().id())
                     .toList();
             others.forEach(store -> cluster.kill(store.id()));
-            var unused = leader.node().propose(new byte[] {'?'});
+            var _ = leader.node().propose(new byte[] {'?'});
             cluster.advance(50 * ScriptedRun.MILLISECOND);
             cluster.killAll();
             others.forEach(store -> cluster.start(store, SupportedLevels.DEFAULT));

@@ -75,7 +75,7 @@ final class LevelScenario {
 
     private void send(SimulatedServer server, RaftNode node) {
         LevelTracker tracker = server.levelTracker().orElseThrow();
-        var unused = node.read(draws.nextBoolean() ? ReadPolicy.LOCAL : ReadPolicy.LINEARIZABLE, () -> {
+        var _ = node.read(draws.nextBoolean() ? ReadPolicy.LOCAL : ReadPolicy.LINEARIZABLE, () -> {
             tracker.check("a read");
             return true;
         });
@@ -86,7 +86,7 @@ final class LevelScenario {
 
     private void propose(RaftNode node) {
         byte[] command = (LevelTracker.NEW_COMMAND + draws.nextLong()).getBytes(StandardCharsets.UTF_8);
-        var unused = run.workload()
+        var _ = run.workload()
                 .ledger()
                 .propose(node, command)
                 .whenComplete((Applied applied, @Nullable Throwable failure) -> {

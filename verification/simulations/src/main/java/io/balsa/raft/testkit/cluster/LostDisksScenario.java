@@ -134,7 +134,7 @@ final class LostDisksScenario {
         cluster.kill(3);
         write(List.of(1, 2));
         for (int count = draws.nextInt(3); count > 0; count--) {
-            var unused = cluster.awaitLeader(1, 2).node().propose(new byte[] {'?'});
+            var _ = cluster.awaitLeader(1, 2).node().propose(new byte[] {'?'});
             cluster.advance(draws.between(0, 10 * MILLISECOND));
         }
         cluster.killAll();

@@ -206,7 +206,7 @@ final class ScriptedRun {
     void forceMembership(int id) {
         kill(id);
         expectOtherHistories();
-        var unused = server(id).forceMembership();
+        var _ = server(id).forceMembership();
     }
 
     /** The server's node. If a fault has taken the server down, this waits for the restart. */

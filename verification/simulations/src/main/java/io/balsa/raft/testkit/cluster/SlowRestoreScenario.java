@@ -77,8 +77,7 @@ final class SlowRestoreScenario {
         cluster.advance(SECOND);
         for (int id : voters) {
             RaftNode node = cluster.get(id).node();
-            var unused =
-                    cluster.awaitDone(node.snapshots().covering(node.status().appliedIndex()));
+            var _ = cluster.awaitDone(node.snapshots().covering(node.status().appliedIndex()));
         }
         cluster.advance(SECOND);
     }
@@ -137,7 +136,7 @@ final class SlowRestoreScenario {
     }
 
     private void ensure(MembershipChange change) {
-        var unused = cluster.retryUntilDone(node -> node.membership().ensure(change), voterIds());
+        var _ = cluster.retryUntilDone(node -> node.membership().ensure(change), voterIds());
     }
 
     private int[] voterIds() {

@@ -139,7 +139,7 @@ final class WitnessScenario {
                 () -> {
                     boolean leads = script.server(hung).leads();
                     if (leads) {
-                        var unused = script.get(hung).node().propose(new byte[] {'x'});
+                        var _ = script.get(hung).node().propose(new byte[] {'x'});
                     }
                     return !leads;
                 },
@@ -258,7 +258,7 @@ final class WitnessScenario {
 
     private boolean acceptsForcedMembership(int id) {
         try {
-            var unused = script.server(id).forceMembership();
+            var _ = script.server(id).forceMembership();
             return true;
         } catch (StorageException refusal) {
             return false;
@@ -274,7 +274,7 @@ final class WitnessScenario {
         }
         for (ScriptedRun.Instance each : script.all()) {
             if (draws.chance(0.7)) {
-                var unused = each.node().snapshots().trigger();
+                var _ = each.node().snapshots().trigger();
             }
         }
         script.advance(draws.between(0, 3 * SECOND));

@@ -196,7 +196,7 @@ final class BusyEpisodes {
             case 8 -> host.replica(group).ifPresent(SimulatedReplica::fail);
             case 9 -> cluster.network.reportGone(cluster.pick(cluster.hosts).number, host.member.id());
             case 10 -> {
-                var unused = host.runtime().balanceLeaders();
+                var _ = host.runtime().balanceLeaders();
             }
             case 11 -> host.delayConsensus(draws.logUniform(ELECTION_TIMEOUT / 10, 3 * ELECTION_TIMEOUT));
             case 12 -> limitLinks(host);
@@ -212,6 +212,6 @@ final class BusyEpisodes {
     }
 
     private static void raiseLevel(SimulatedReplica replica) {
-        var unused = replica.node.features().activate(new Levels(Levels.LATEST_LIBRARY, replica.level() + 1));
+        var _ = replica.node.features().activate(new Levels(Levels.LATEST_LIBRARY, replica.level() + 1));
     }
 }

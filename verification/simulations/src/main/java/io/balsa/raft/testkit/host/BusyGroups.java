@@ -68,7 +68,7 @@ final class BusyGroups {
     }
 
     private void write(SimulatedGroup group, SimulatedReplica leader, int bytes) {
-        var unused = new LoadEpisodes(cluster, group).write(leader.node, bytes);
+        var _ = new LoadEpisodes(cluster, group).write(leader.node, bytes);
     }
 
     private void interrupt(Interruption interruption) {

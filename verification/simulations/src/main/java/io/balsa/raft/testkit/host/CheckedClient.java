@@ -49,7 +49,7 @@ final class CheckedClient {
                 cluster.commandSizes.sometimesPadded(
                         ByteBuffer.allocate(Long.BYTES).putLong(command).array()));
         group.checkWrite(command, result);
-        var unused = result.thenAccept(applied -> {
+        var _ = result.thenAccept(applied -> {
             cluster.coverage.count(HostCounter.SESSION_COMMANDS);
             int restores = group.clientHistory.now().restores();
             lastWritten.put(
@@ -72,7 +72,7 @@ final class CheckedClient {
     CompletableFuture<?> readOwnWrite(SimulatedGroup group) {
         Written written = lastWritten.getOrDefault(group.id, new Written(0, new CounterHistory.Start(0, 0)));
         CompletableFuture<byte[]> result = client.read(group.id, ReadPolicy.LOCAL, written.index);
-        var unused = result.thenApply(CheckedClient::countOf).thenAccept(count -> {
+        var _ = result.thenApply(CheckedClient::countOf).thenAccept(count -> {
             long survivingCount = group.clientHistory.survivingCount(written.state);
             boolean isUndone = survivingCount < written.state.count();
             if (isUndone ? client.refusesIndexesFromBeforeRestore() : count < survivingCount) {
@@ -84,7 +84,7 @@ final class CheckedClient {
 
     private CompletableFuture<?> track(String request, CompletableFuture<?> result) {
         pending++;
-        var unused = result.whenComplete((value, failure) -> {
+        var _ = result.whenComplete((value, failure) -> {
             pending--;
             lastProblem = failure == null ? lastProblem : failure.toString();
             cluster.world.log(this, () -> request + (failure == null ? " succeeded" : " failed: " + failure));

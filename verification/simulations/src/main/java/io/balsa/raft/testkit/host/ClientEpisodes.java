@@ -47,7 +47,7 @@ final class ClientEpisodes {
         int jobs = Math.min(limits.maxSessions(), limits.maxUnacknowledgedInAll() / burst) + 2;
         int served = 0;
         for (int job = 0; job < jobs; job++) {
-            var unused = survivor.write(group); // its session may be evicted before a retry
+            var _ = survivor.write(group); // its session may be evicted before a retry
             served += runJob(group, burst);
             if (draws.chance(0.1)) {
                 SimulatedHost host = cluster.pick(group.hosts);

@@ -43,7 +43,7 @@ final class EmbeddedClient implements HostClient {
         CompletableFuture<RaftSession> opening =
                 sessions.compute(group, (id, old) -> old == null || old.isCompletedExceptionally() ? open(id) : old);
         CompletableFuture<Applied> result = new CompletableFuture<>();
-        var unused = opening.whenComplete((session, error) -> {
+        var _ = opening.whenComplete((session, error) -> {
             if (error != null) {
                 result.completeExceptionally(notSent("cannot open a session: " + error));
                 return;
@@ -97,7 +97,7 @@ final class EmbeddedClient implements HostClient {
         cluster.world.in(
                 cluster.clientLinks.delayNanos(), () -> serve(cluster.hosts.get(target), group, request, reply));
         CompletableFuture<byte[]> result = new CompletableFuture<>();
-        var unused = reply.whenComplete((value, failure) -> {
+        var _ = reply.whenComplete((value, failure) -> {
             if (failure instanceof NotLeaderException refusal
                     && refusal.leader().isPresent()) {
                 targets.put(group, (int) refusal.leader().get().id().value() - 1);
@@ -118,7 +118,7 @@ final class EmbeddedClient implements HostClient {
         if (links.isSilent(host)) {
             return;
         }
-        var unused = host.replica(cluster.groups.get(group - 1))
+        var _ = host.replica(cluster.groups.get(group - 1))
                 .map(request)
                 .orElseGet(() -> CompletableFuture.failedFuture(notSent(host + " runs no replica")))
                 .whenComplete((value, failure) -> {

@@ -111,7 +111,7 @@ final class GroupTimers {
         long nanos = draws.logUniform(20 * MILLISECOND, 2 * ELECTION_TIMEOUT);
         CompletableFuture<Void> pause = leader.cycleBlockingPoint.blockDuring(() -> {
             cluster.advance(nanos);
-            var unused = set(leader, draws.logUniform(1, MAX_RANDOM_DELAY_MILLIS));
+            var _ = set(leader, draws.logUniform(1, MAX_RANDOM_DELAY_MILLIS));
         });
         group.startRead(leader);
         cluster.awaitResult("a duty cycle", pause);

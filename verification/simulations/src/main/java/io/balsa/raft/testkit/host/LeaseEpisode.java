@@ -69,7 +69,7 @@ final class LeaseEpisode {
             readFor(leader, draws.between(ELECTION_TIMEOUT / 10, ELECTION_TIMEOUT));
         });
         leader.reader.readOnLease();
-        var unused = leader.node.transferLeadership(others.get(draws.nextInt(others.size())).number);
+        var _ = leader.node.transferLeadership(others.get(draws.nextInt(others.size())).number);
         cluster.advanceUntil(ELECTION_TIMEOUT, pause::isDone);
         end(leader.timeoutNowBlockingPoint, pause);
     }

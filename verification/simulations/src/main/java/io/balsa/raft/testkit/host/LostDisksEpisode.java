@@ -109,7 +109,7 @@ final class LostDisksEpisode implements DiskLosses.Servers {
                     && each.hosts.contains(host)
                     && !host.runtime().groups().contains(each.id)) {
                 // Waiting for the result would let the copy run ahead.
-                var unused = add(each, host)
+                var _ = add(each, host)
                         .whenComplete((node, failure) ->
                                 Optional.ofNullable(failure).ifPresent(cause -> cluster.fail(host, cause)));
             }

@@ -69,7 +69,7 @@ public final class RemoteClients implements HostClient.Factory {
         /** The testkit does not know rejections, which promise that a request took no effect. */
         private static <T> CompletableFuture<T> translated(CompletableFuture<T> request) {
             CompletableFuture<T> result = new CompletableFuture<>();
-            var unused = request.whenComplete((value, failure) -> {
+            var _ = request.whenComplete((value, failure) -> {
                 if (failure instanceof RequestRejectedException) {
                     result.completeExceptionally(
                             new ProposalRefusedException(ProposalRefusedException.Reason.INVALID, failure.toString()));

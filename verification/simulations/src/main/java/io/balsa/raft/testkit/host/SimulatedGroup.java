@@ -212,24 +212,23 @@ final class SimulatedGroup {
 
     /** Proposes a command without waiting. Its outcome is still checked. */
     void startWrite(SimulatedReplica replica) {
-        var unused = write(replica);
+        var _ = write(replica);
         sometimesStartLargeWrite(replica);
     }
 
     void startWrite(SimulatedReplica replica, int bytes) {
-        var unused = write(replica, bytes);
+        var _ = write(replica, bytes);
         sometimesStartLargeWrite(replica);
     }
 
     private void sometimesStartLargeWrite(SimulatedReplica replica) {
         if (cluster.commandSizes.nextIsLarge()) {
-            var unused =
-                    write(replica, CommandSizes.padded(new byte[Long.BYTES], cluster.commandSizes.nextLargeBytes()));
+            var _ = write(replica, CommandSizes.padded(new byte[Long.BYTES], cluster.commandSizes.nextLargeBytes()));
         }
     }
 
     void startRead(SimulatedReplica replica) {
-        var unused = read(replica);
+        var _ = read(replica);
     }
 
     CompletableFuture<?> write(SimulatedReplica replica) {
@@ -259,7 +258,7 @@ final class SimulatedGroup {
         long committed = atStart.committed();
         CompletableFuture<Long> result = replica.node.read(policy, replica::count);
         checkRead(result, count -> count);
-        var unused = result.thenAccept(count -> check(() -> atStart.freshness().onRead(policy, count, committed)));
+        var _ = result.thenAccept(count -> check(() -> atStart.freshness().onRead(policy, count, committed)));
         sometimesScan(replica);
         cluster.clients.onTraffic(this);
         return result;
@@ -270,7 +269,7 @@ final class SimulatedGroup {
     /** Checks the outcome of a command that has just been proposed. */
     void checkWrite(long command, CompletableFuture<Applied> result) {
         CounterHistory.Start start = clientHistory.now();
-        var unused = result.whenComplete((applied, failure) -> check(() -> {
+        var _ = result.whenComplete((applied, failure) -> check(() -> {
             if (failure == null) {
                 cluster.outcomes.count(OutcomeCounts.Kind.ACKNOWLEDGED);
                 clientHistory.onAcknowledged(
@@ -290,7 +289,7 @@ final class SimulatedGroup {
     /** Checks the outcome of a linearizable read that has just begun. */
     <T> void checkRead(CompletableFuture<T> result, ToLongFunction<T> count) {
         CounterHistory.Start start = clientHistory.now();
-        var unused = result.whenComplete((value, failure) -> check(() -> {
+        var _ = result.whenComplete((value, failure) -> check(() -> {
             if (failure == null) {
                 cluster.outcomes.count(OutcomeCounts.Kind.READ);
                 clientHistory.onRead(count.applyAsLong(value), start);

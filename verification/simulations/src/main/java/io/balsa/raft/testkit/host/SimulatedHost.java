@@ -164,7 +164,7 @@ final class SimulatedHost extends SimulatedProcess {
                 this::deleteData,
                 limits);
         runtime = new HostRuntime(parts, new Seams(clock, new Draws(draws.nextLong()), startAgents(), Probe.NONE));
-        var unused = runtime.terminated()
+        var _ = runtime.terminated()
                 .whenComplete(
                         (done, cause) -> Optional.ofNullable(cause).ifPresent(failure -> onFailure(this, failure)));
         starting = true;

@@ -183,11 +183,11 @@ final class Options {
         String value = get(key);
         boolean isFlag = List.of("true", "false").contains(DEFAULTS.get(key));
         if (key.equals("faults")) {
-            var unused = faults();
+            var _ = faults();
         } else if (key.equals("acts")) {
-            var unused = actionKinds();
+            var _ = actionKinds();
         } else if (key.equals("traits")) {
-            var unused = enumSet(key, Trait.class);
+            var _ = enumSet(key, Trait.class);
         } else if (isFlag && !List.of("true", "false").contains(value)) {
             throw new IllegalArgumentException("'" + value + "' is neither true nor false");
         } else if (!isFlag) {

@@ -31,7 +31,7 @@ final class Seconds {
     /** Rejects text that is not a number. */
     static void requireNumber(String value) {
         try {
-            var unused = new BigDecimal(value);
+            var _ = new BigDecimal(value);
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("'" + value + "' is not a number", e);
         }

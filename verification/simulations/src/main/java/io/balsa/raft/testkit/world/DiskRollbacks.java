@@ -418,7 +418,7 @@ public final class DiskRollbacks {
     private void startWrites(int count) {
         for (int i = 0; i < count; i++) {
             groups.forEach(group -> leader(group).ifPresent(leader -> {
-                var unused = servers.write(leader, group);
+                var _ = servers.write(leader, group);
             }));
             servers.advance(draws.between(0, 20 * MILLISECOND));
         }

@@ -157,7 +157,7 @@ final class BootstrapTest {
         long shared = node(leader).status().lastIndex();
         cluster.kill(other);
         for (int count = 0; count < 8; count++) {
-            var unused = node(leader).propose(new byte[] {'?'});
+            var _ = node(leader).propose(new byte[] {'?'});
         }
         startEmpty(3);
         cluster.awaitEntry(3, shared + 1);
@@ -553,7 +553,7 @@ final class BootstrapTest {
     void anExplicitBootstrapNamesTheNodeThatHoldsAnUnfinishedOne() {
         explicit = true;
         startEmpty(1, 2, 3);
-        var unused = node(1).membership().bootstrap();
+        var _ = node(1).membership().bootstrap();
         cluster.awaitEntry(1, 1);
         cluster.kill(2);
         cluster.kill(3);

@@ -111,7 +111,7 @@ class NamedScenariosTest {
         List<SimulatedServer> preferred = new ArrayList<>();
         at(10, () -> {
             preferred.add(follower());
-            var unused = node(leader()).membership().setPriority(follower().id().value(), 2);
+            var _ = node(leader()).membership().setPriority(follower().id().value(), 2);
         });
         at(20, () -> {
             assertThat(preferred.get(0).leads()).isFalse();

@@ -132,7 +132,7 @@ class RemoteSimulationTest {
                 }
                 cluster.advance(random.nextLong(random.nextBoolean() ? MILLISECOND : 300 * MILLISECOND));
             }
-            var unused = clients.get(2).close();
+            var _ = clients.get(2).close();
             endpoints.faultRate = 0;
             cluster.await("all results", () -> sent.stream().allMatch(each -> each.result.isDone()));
             cluster.advance(3 * SECOND); // delayed batches arrive
@@ -232,7 +232,7 @@ class RemoteSimulationTest {
                     ? client.send(new Item(Item.Kind.LINEARIZABLE_READ, 0, 0, new byte[0]), Completion.ON_EXECUTOR)
                     : client.propose(0, value.getBytes(UTF_8), Completion.ON_EXECUTOR);
             sent.add(new Sent(id, value, result));
-            var unused = result.thenAccept(done -> history.complete(
+            var _ = result.thenAccept(done -> history.complete(
                     id,
                     done instanceof byte[] answer
                             ? new RegisterModel.Value(

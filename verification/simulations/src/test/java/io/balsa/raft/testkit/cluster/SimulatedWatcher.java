@@ -49,7 +49,7 @@ final class SimulatedWatcher {
         long startNanos = environment.nanoTime();
         List<String> before = acknowledged.get();
         call = client.awaitChange(0, new byte[0], known.getBytes(UTF_8), wait, Completion.ON_EXECUTOR);
-        var unused = call.whenComplete((bytes, failure) -> {
+        var _ = call.whenComplete((bytes, failure) -> {
             if (failure == null) {
                 String answer = new String(bytes, UTF_8);
                 boolean isEarly = environment.nanoTime() - startNanos < wait.toNanos();

@@ -108,7 +108,7 @@ class WitnessTest {
         RaftNode leader = script.awaitLeader(1, 2).node();
 
         MembershipChange addition = MembershipChange.begin().addVoter(Plan.member(4));
-        var unused = script.awaitDone(leader.membership().change(addition));
+        var _ = script.awaitDone(leader.membership().change(addition));
 
         assertThat(leader.status().membership().learners()).containsExactly(NodeId.of(4));
     }

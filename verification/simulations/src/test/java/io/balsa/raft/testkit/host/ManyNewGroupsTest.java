@@ -43,7 +43,7 @@ final class ManyNewGroupsTest {
             SimulatedGroup group = new SimulatedGroup(cluster, cluster.groups.size() + 1, hosts);
             cluster.groups.add(group);
             for (SimulatedHost host : hosts) {
-                var unused = host.runtime().create(group.id, group.voters()).thenAccept(replicas::add);
+                var _ = host.runtime().create(group.id, group.voters()).thenAccept(replicas::add);
             }
         }
     }

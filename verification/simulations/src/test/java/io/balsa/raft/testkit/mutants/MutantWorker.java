@@ -20,7 +20,7 @@ final class MutantWorker {
     public static void main(String[] arguments) throws Exception {
         // Exit with the parent, since nothing else would stop a mutant that spins.
         ProcessHandle.current().parent().ifPresent(parent -> {
-            var unused = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
+            var _ = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
         });
         PrintStream out = System.out;
         System.setOut(System.err); // keeps other output out of the replies

@@ -92,7 +92,7 @@ final class Search implements Closeable {
                 .with("-javaagent:" + HotSwap.writeAgent(agent), MutantRunner.ASSERTIONS ? "-ea" : "-da")
                 .mainClass(MutantWorker.class)
                 .start(directory, name, (process, line) -> newReplies.add(line));
-        var unused = started.lastLineRead().whenComplete((done, failure) -> newReplies.add(END_OF_REPLIES));
+        var _ = started.lastLineRead().whenComplete((done, failure) -> newReplies.add(END_OF_REPLIES));
         replies = newReplies;
         worker = Optional.of(started);
         return started;

@@ -53,7 +53,7 @@ final class MiscountingWorkload implements Workload {
         Counting machine = (Counting) call.machine();
         long minIndex = ledger.minVisibleIndex();
         if (call.draws().nextBoolean()) {
-            var unused = call.node()
+            var _ = call.node()
                     .read(ReadPolicy.LINEARIZABLE, () -> machine.lastIndex)
                     .whenComplete((Long index, @Nullable Throwable failure) -> {
                         if (failure == null) {
@@ -65,7 +65,7 @@ final class MiscountingWorkload implements Workload {
         }
         byte[] command = ("count " + call.client() + "." + call.number()).getBytes(StandardCharsets.UTF_8);
         ledger.propose(command);
-        var unused = call.node().propose(command.clone()).whenComplete((Applied done, @Nullable Throwable failure) -> {
+        var _ = call.node().propose(command.clone()).whenComplete((Applied done, @Nullable Throwable failure) -> {
             if (failure == null) {
                 ledger.runRecordingViolation(() -> ledger.onAcknowledged(minIndex, command, done));
             } else {
