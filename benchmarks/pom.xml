@@ -207,4 +207,36 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>lint</id>
+      <build>
+        <plugins>
+          <!-- javac cannot exempt a folder from its warnings, so protoc's classes get an annotation for the two that they cause. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>exempt-generated-code</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <replaceregexp match="^public final class" flags="m" encoding="UTF-8">
+                      <substitution expression="@SuppressWarnings({&quot;fallthrough&quot;, &quot;serial&quot;}) \0"/>
+                      <fileset dir="${project.build.directory}/generated-sources/protobuf" includes="**/*.java"/>
+                    </replaceregexp>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -51,7 +51,7 @@ public class Orders {
                 return migration.isEmpty() ? Map.of() : Map.of(2, db -> update(db, migration));
             }
 
-            /** Throws after the insert if the command is not a number. */
+            // Throws after the insert if the command is not a number.
             @Override
             protected String execute(Connection db, String number) throws SQLException {
                 try (PreparedStatement insert = db.prepareStatement("INSERT INTO orders (number) VALUES (?)")) {

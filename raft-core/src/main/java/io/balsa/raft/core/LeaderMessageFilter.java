@@ -28,18 +28,23 @@ final class LeaderMessageFilter {
     /** Records a message, and returns whether the server should handle it. A leader's must be of the current term. */
     boolean admit(Message message, long nowNanos, long electionTimeoutNanos) {
         boolean isNew;
-        if (message instanceof AppendEntries append) {
-            isNew = recordTerm(append.term());
-            isNew |= recordAppend(append);
-        } else if (message instanceof Heartbeat heartbeat) {
-            isNew = recordTerm(heartbeat.term());
-            isNew |= recordRound(heartbeat.round());
-        } else if (message instanceof InstallSnapshot chunk) {
-            isNew = recordTerm(chunk.term());
-            isNew |= recordChunk(
-                    chunk.snapshot().index(), chunk.offset() + chunk.data().size());
-        } else {
-            return true;
+        switch (message) {
+            case AppendEntries append -> {
+                isNew = recordTerm(append.term());
+                isNew |= recordAppend(append);
+            }
+            case Heartbeat heartbeat -> {
+                isNew = recordTerm(heartbeat.term());
+                isNew |= recordRound(heartbeat.round());
+            }
+            case InstallSnapshot chunk -> {
+                isNew = recordTerm(chunk.term());
+                isNew |= recordChunk(
+                        chunk.snapshot().index(), chunk.offset() + chunk.data().size());
+            }
+            default -> {
+                return true;
+            }
         }
         if (isNew) {
             aliveNanos = nowNanos;

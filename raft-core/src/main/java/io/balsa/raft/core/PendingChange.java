@@ -116,15 +116,12 @@ final class PendingChange {
 
     /** The server that a step is about. */
     static NodeId serverOf(MembershipChange.Step step) {
-        if (step instanceof MembershipChange.Add add) {
-            return add.member().id();
-        } else if (step instanceof MembershipChange.Alter alter) {
-            return alter.member().id();
-        } else if (step instanceof MembershipChange.Promote promote) {
-            return promote.id();
-        } else if (step instanceof MembershipChange.Demote demote) {
-            return demote.id();
-        }
-        return ((MembershipChange.Remove) step).id();
+        return switch (step) {
+            case MembershipChange.Add add -> add.member().id();
+            case MembershipChange.Alter alter -> alter.member().id();
+            case MembershipChange.Promote promote -> promote.id();
+            case MembershipChange.Demote demote -> demote.id();
+            case MembershipChange.Remove remove -> remove.id();
+        };
     }
 }

@@ -199,18 +199,14 @@ public final class BootstrapSurvey {
     /** A peer with entries but no history id belongs to a cluster of an earlier release. */
     private static boolean advancesBootstrap(PeerFacts peer, Message message) {
         boolean hasFirstEntry = peer.history().exists();
-        if (message instanceof RequestVote request) {
-            return hasFirstEntry || request.last().index() == 0;
-        } else if (message instanceof PreVote request) {
-            return hasFirstEntry || request.last().index() == 0;
-        } else if (message instanceof AppendEntries
-                || message instanceof Heartbeat
-                || message instanceof InstallSnapshot) {
-            return hasFirstEntry;
-        }
-        // A removal inquiry is dropped too, because an empty node's reply would contradict the peers that know of the
-        // removal.
-        return isGranted(message) || message instanceof RemovalInquiry;
+        return switch (message) {
+            case RequestVote request -> hasFirstEntry || request.last().index() == 0;
+            case PreVote request -> hasFirstEntry || request.last().index() == 0;
+            case AppendEntries _, Heartbeat _, InstallSnapshot _ -> hasFirstEntry;
+            // A removal inquiry is dropped too, because an empty node's reply would contradict the peers that know of
+            // the removal.
+            default -> isGranted(message) || message instanceof RemovalInquiry;
+        };
     }
 
     private static boolean isGranted(Message message) {

@@ -67,17 +67,14 @@ public final class ReleasedEncodings {
     // --- in pre-votes ---
 
     static Message carrierOf(HistoryMessage message) {
-        if (message instanceof LeaderProbe) {
-            return carrierOf(new LevelProbe(message.from(), message.to(), ASKS_FOR_LEADER));
-        } else if (message instanceof LeaderReply reply) {
-            return carrierOf(
-                    new LevelReply(reply.from(), reply.to(), reply.hasLeader() ? HAS_LEADER : ASKS_FOR_LEADER));
-        } else if (message instanceof LevelProbe probe) {
-            return new PreVote(probe.nonce(), probe.from(), probe.to(), LogPosition.ZERO);
-        }
-        return message instanceof LevelReply reply
-                ? new PreVoteReply(0, reply.from(), reply.to(), reply.nonce(), /* granted= */ true)
-                : new PreVoteReply(0, message.from(), message.to(), LevelProbe.NO_SURVEY, /* granted= */ false);
+        return switch (message) {
+            case LeaderProbe _ -> carrierOf(new LevelProbe(message.from(), message.to(), ASKS_FOR_LEADER));
+            case LeaderReply reply ->
+                carrierOf(new LevelReply(reply.from(), reply.to(), reply.hasLeader() ? HAS_LEADER : ASKS_FOR_LEADER));
+            case LevelProbe probe -> new PreVote(probe.nonce(), probe.from(), probe.to(), LogPosition.ZERO);
+            case LevelReply reply -> new PreVoteReply(0, reply.from(), reply.to(), reply.nonce(), /* granted= */ true);
+            default -> new PreVoteReply(0, message.from(), message.to(), LevelProbe.NO_SURVEY, /* granted= */ false);
+        };
     }
 
     static PreVote carrierOf(RemovalInquiry inquiry) {

@@ -98,7 +98,7 @@ final class MemoryLog {
 
     List<EntryRun> read(long from, long to, int maxBytes) {
         if (from > last().index()) {
-            return List.of();
+            return new ArrayList<>();
         }
         if (from >= 1 && from <= base.index()) {
             throw new StorageException(

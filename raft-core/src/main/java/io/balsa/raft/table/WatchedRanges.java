@@ -193,10 +193,15 @@ public final class WatchedRanges<K extends Comparable<? super K>> {
     /** @param outwards -1 for two lower bounds, and 1 for two upper bounds */
     private int compare(@Nullable Bound<K> one, @Nullable Bound<K> other, int outwards) {
         if (one == null || other == null) {
-            return outwards * Boolean.compare(one == null, other == null);
+            return compareReach(one == null, other == null, outwards);
         }
         int order = one.key().compareTo(other.key());
-        return order == 0 ? outwards * Boolean.compare(one.inclusive(), other.inclusive()) : order;
+        return order == 0 ? compareReach(one.inclusive(), other.inclusive(), outwards) : order;
+    }
+
+    /** A bound that reaches further is the greater of two upper bounds, and the lesser of two lower bounds. */
+    private static int compareReach(boolean oneReaches, boolean otherReaches, int outwards) {
+        return outwards > 0 ? Boolean.compare(oneReaches, otherReaches) : Boolean.compare(otherReaches, oneReaches);
     }
 
     /** Priorities that are unrelated to the order of the ranges keep the tree shallow. */

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The reads of one declared index. They follow the thread rules of its table. */
-record IndexedRows<K extends Comparable<? super K>, V>(
-        @Override StateTable<K, V> table, KeyFunction<K, V> function) implements KeyedRows<K, V> {
+record IndexedRows<K extends Comparable<? super K>, V>(StateTable<K, V> table, KeyFunction<K, V> function)
+        implements KeyedRows<K, V> {
 
     @Override
     public void checkTypes(Key start) {

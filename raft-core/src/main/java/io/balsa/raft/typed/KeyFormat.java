@@ -42,39 +42,43 @@ final class KeyFormat {
     private int size;
 
     KeyFormat add(@Nullable Object part) {
-        if (part instanceof String text) {
-            addText(text);
-        } else if (part instanceof Long || part instanceof Integer || part instanceof Short || part instanceof Byte) {
-            addNumber(((Number) part).longValue());
-        } else if (part instanceof Enum<?> constant) {
-            addText(constant.name());
-        } else if (part == null) {
-            put(ABSENT);
-        } else if (part instanceof Optional<?> optional) {
-            return add(optional.orElse(null));
-        } else if (part instanceof Boolean flag) {
-            put(BOOLEAN + (flag ? 1 : 0));
-        } else if (part instanceof UUID id) {
-            put(ID);
-            put(id.getMostSignificantBits(), Long.BYTES);
-            put(id.getLeastSignificantBits(), Long.BYTES);
-        } else if (part instanceof Instant time) {
-            put(TIME);
-            put(time.getEpochSecond() ^ Long.MIN_VALUE, Long.BYTES);
-            put(time.getNano(), Integer.BYTES);
-        } else if (part instanceof byte[] array) {
-            put(BYTES);
-            for (byte unit : array) {
-                putEscaped(unit & 0xff);
+        switch (part) {
+            case String text -> addText(text);
+            case Long number -> addNumber(number);
+            case Integer number -> addNumber(number);
+            case Short number -> addNumber(number);
+            case Byte number -> addNumber(number);
+            case Enum<?> constant -> addText(constant.name());
+            case null -> put(ABSENT);
+            case Optional<?> optional -> {
+                return add(optional.orElse(null));
             }
-            put(TERMINATOR);
-        } else if (part instanceof Key key) {
-            for (byte unit : key.bytes) {
-                put(unit);
+            case Boolean flag -> put(BOOLEAN + (flag ? 1 : 0));
+            case UUID id -> {
+                put(ID);
+                put(id.getMostSignificantBits(), Long.BYTES);
+                put(id.getLeastSignificantBits(), Long.BYTES);
             }
-        } else {
-            throw new IllegalArgumentException("a key cannot have a part of " + part.getClass()
-                    + "; use a string, whole number, boolean, enum, UUID, Instant or byte array");
+            case Instant time -> {
+                put(TIME);
+                put(time.getEpochSecond() ^ Long.MIN_VALUE, Long.BYTES);
+                put(time.getNano(), Integer.BYTES);
+            }
+            case byte[] array -> {
+                put(BYTES);
+                for (byte unit : array) {
+                    putEscaped(unit & 0xff);
+                }
+                put(TERMINATOR);
+            }
+            case Key key -> {
+                for (byte unit : key.bytes) {
+                    put(unit);
+                }
+            }
+            default ->
+                throw new IllegalArgumentException("a key cannot have a part of " + part.getClass()
+                        + "; use a string, whole number, boolean, enum, UUID, Instant or byte array");
         }
         return this;
     }

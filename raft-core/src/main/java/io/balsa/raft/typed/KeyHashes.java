@@ -16,13 +16,16 @@ final class KeyHashes<K> {
     }
 
     long of(K key) {
-        if (key instanceof String text) {
-            return WriteHash.of(table, text);
-        } else if (key instanceof Long || key instanceof Integer) {
-            return WriteHash.of(table, ((Number) key).longValue());
-        } else if (key instanceof UUID id) {
-            return WriteHash.of(WriteHash.of(table, id.getMostSignificantBits()), id.getLeastSignificantBits());
-        }
+        return switch (key) {
+            case String text -> WriteHash.of(table, text);
+            case Long _, Integer _ -> WriteHash.of(table, ((Number) key).longValue());
+            case UUID id ->
+                WriteHash.of(WriteHash.of(table, id.getMostSignificantBits()), id.getLeastSignificantBits());
+            case null, default -> ofEncoded(key);
+        };
+    }
+
+    private long ofEncoded(K key) {
         try {
             byte[] encoded = encoder.apply(key);
             return WriteHash.of(table, encoded, encoded.length);

@@ -27,7 +27,7 @@ interface KeyedRows<K extends Comparable<? super K>, V> {
     Page<K, V> page(KeyRange<Key> range, @Nullable String cursor, int limit);
 
     /** The rows of a table with composite keys, in its own order. */
-    record OfTable<V>(@Override StateTable<Key, V> table) implements KeyedRows<Key, V> {
+    record OfTable<V>(StateTable<Key, V> table) implements KeyedRows<Key, V> {
 
         /** One table may hold keys of several shapes, so any lookup may be right. */
         @Override

@@ -112,6 +112,7 @@ public final class LibraryVersions {
     }
 
     /** Reads a file below {@code META-INF} of the jar or directory that holds the class file. */
+    @SuppressWarnings("deprecation") // a URL made from a URI would lose the class loader's own handler
     private static @Nullable String property(Library library, @Nullable URL classFile, String file, String key) {
         if (classFile == null) {
             return null;

@@ -104,7 +104,7 @@ record SourceFile(String module, String path, List<String> lines, CompilationUni
                 String path = root.relativize(file).toString().replace('\\', '/');
                 parsed.add(new SourceFile(module, path, read(file).lines().toList(), unit, trees));
             }
-            return parsed;
+            return List.copyOf(parsed);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -273,19 +273,22 @@ final class DiskNode {
     /** Returns the process that runs afterwards. */
     DiskNode handle(Stimulus stimulus) {
         sent.clear();
-        if (stimulus == Action.WIPE) {
-            return new DiskNode(scope, self, new MemoryStorage(), core.storeId() + 100);
-        } else if (stimulus == Action.RESTART) {
-            storage.close();
-            return new DiskNode(scope, self, storage, 0);
-        } else if (stimulus instanceof Packet packet) {
-            try {
-                receive(packet);
-            } catch (SafetyViolation e) {
-                throw new Violation("H1: " + self + " stops at " + packet + ": " + e.getMessage(), e);
+        switch (stimulus) {
+            case Action.WIPE -> {
+                return new DiskNode(scope, self, new MemoryStorage(), core.storeId() + 100);
             }
-        } else {
-            act((Action) stimulus);
+            case Action.RESTART -> {
+                storage.close();
+                return new DiskNode(scope, self, storage, 0);
+            }
+            case Packet packet -> {
+                try {
+                    receive(packet);
+                } catch (SafetyViolation e) {
+                    throw new Violation("H1: " + self + " stops at " + packet + ": " + e.getMessage(), e);
+                }
+            }
+            default -> act((Action) stimulus);
         }
         gate.afterMessages(/* nowNanos= */ 0);
         while (core.hasReady()) {

@@ -101,7 +101,7 @@ final class CallContextsTest {
     /** These calls happen only while the group reaches its levels. */
     private static final String EARLY_CALLS = "(clear|bootstrapped|levelTrial|trial|levelChanged) .*";
 
-    private enum Home {
+    enum Home {
         NODE,
         HOST,
         DATABASE

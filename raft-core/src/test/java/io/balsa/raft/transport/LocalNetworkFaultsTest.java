@@ -43,7 +43,7 @@ class LocalNetworkFaultsTest {
         }
         for (LocalServerProbe server : all) {
             for (long to = 1; to <= 4; to++) {
-                if (all.get((int) to - 1) != server) {
+                if (!all.get((int) to - 1).equals(server)) {
                     server.send(to, "hi");
                 }
             }

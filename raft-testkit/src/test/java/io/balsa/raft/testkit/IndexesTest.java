@@ -22,7 +22,7 @@ class IndexesTest {
 
     private static final Codec<Long> LONG = Codec.int64();
 
-    private enum Reader {
+    enum Reader {
         COMMAND,
         EXPIRE,
         NEXT_DEADLINE,

@@ -30,7 +30,7 @@ class TablesTest {
     private static final Codec<Long> UNREADABLE = Codec.of(value -> new byte[1], Codec.int64()::decode);
 
     /** A positive command adds that row, and its negative removes it. */
-    private static class Rows extends TypedStateMachine<Long, Long, Long, Long> {
+    static class Rows extends TypedStateMachine<Long, Long, Long, Long> {
         final StateTable<Long, Long> rows;
         private final long value;
 

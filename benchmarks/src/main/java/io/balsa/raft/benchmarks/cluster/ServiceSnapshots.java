@@ -3,6 +3,7 @@ package io.balsa.raft.benchmarks.cluster;
 import io.balsa.raft.benchmarks.load.LoadResult;
 import io.balsa.raft.benchmarks.support.Seconds;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,7 +62,7 @@ record ServiceSnapshots(ProcessGroup group, int rows) {
             values.put(RESTORED, Double.parseDouble(restarted.ask("rows")));
             values.put("restore ms", Double.parseDouble(restarted.ask("restore-time")));
             values.put("live heap MiB", restarted.memory().liveHeap());
-            return values;
+            return Collections.unmodifiableMap(values);
         } catch (IOException exited) {
             System.err.println(exited.getMessage());
             return Map.of(RESTORED, 0.0);

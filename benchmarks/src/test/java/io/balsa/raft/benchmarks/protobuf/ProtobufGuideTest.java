@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Field;
 import com.google.protobuf.Message;
+import com.google.protobuf.NullValue;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Type;
 import com.google.protobuf.UnknownFieldSet;
@@ -154,7 +155,7 @@ final class ProtobufGuideTest {
     /** Protobuf's own generated types have the lists, enums and maps of messages that the shop lacks. */
     static Stream<Arguments> nestedValues() {
         Field known = Field.newBuilder().setKind(Field.Kind.TYPE_BOOL).build();
-        Value empty = Value.newBuilder().setNullValueValue(0).build();
+        Value empty = Value.newBuilder().setNullValue(NullValue.NULL_VALUE).build();
         return Stream.of(
                 Arguments.of(
                         listOf(known),

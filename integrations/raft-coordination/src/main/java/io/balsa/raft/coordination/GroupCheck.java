@@ -27,7 +27,9 @@ final class GroupCheck {
     private volatile boolean passed;
 
     // Used only by tasks of the serial executor:
+    @SuppressWarnings("UndefinedEquals") // created here, and compared by identity
     private final Set<CompletableFuture<Void>> waiting = new LinkedHashSet<>(); // one for each attempt in flight
+
     private boolean probing;
 
     GroupCheck(ServiceChannel channel, Environment environment, long timeoutNanos) {

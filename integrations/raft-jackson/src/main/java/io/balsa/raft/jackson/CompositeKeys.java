@@ -69,18 +69,13 @@ final class CompositeKeys {
     private static void write(Key key, JsonGenerator out) {
         out.writeStartArray();
         for (Object part : key.parts()) {
-            if (part == null) {
-                out.writeNull();
-            } else if (part instanceof String text) {
-                out.writeString(text);
-            } else if (part instanceof Long number) {
-                out.writeNumber(number.longValue());
-            } else if (part instanceof Boolean flag) {
-                out.writeBoolean(flag);
-            } else if (part instanceof byte[] bytes) {
-                writeNamed("base64", Base64.getEncoder().encodeToString(bytes), out);
-            } else {
-                writeNamed(part instanceof UUID ? "uuid" : "instant", part.toString(), out);
+            switch (part) {
+                case null -> out.writeNull();
+                case String text -> out.writeString(text);
+                case Long number -> out.writeNumber(number.longValue());
+                case Boolean flag -> out.writeBoolean(flag);
+                case byte[] bytes -> writeNamed("base64", Base64.getEncoder().encodeToString(bytes), out);
+                default -> writeNamed(part instanceof UUID ? "uuid" : "instant", part.toString(), out);
             }
         }
         out.writeEndArray();

@@ -152,7 +152,7 @@ final class ContainerSettings {
             Object value = field.get(container);
             Object copied = field.get(copy);
             if (value == null || copied == null) {
-                return value != copied;
+                return value != null || copied != null;
             }
             return value.getClass().getMethod("equals", Object.class).getDeclaringClass() != Object.class
                     && !value.equals(copied);

@@ -49,6 +49,7 @@ abstract sealed class Shape permits LeafShape, OptionalShape, CollectionShape, M
         return value == null ? absent() : copy(value);
     }
 
+    @SuppressWarnings("ReferenceEquality") // an object, or null, needs no comparison with itself
     final void compareNullable(@Nullable Object value, @Nullable Object copy, Likeness likeness)
             throws ReflectiveOperationException {
         if (value != copy) {

@@ -136,24 +136,21 @@ final class CodecComparison {
             return "null";
         }
         StringJoiner parts = new StringJoiner(",", value.getClass().getName() + "(", ")");
-        if (value instanceof Record) {
-            Arrays.stream(value.getClass().getDeclaredFields())
-                    .forEach(field -> parts.add(describe(read(field, value))));
-        } else if (value instanceof Collection<?> elements) {
-            elements.forEach(element -> parts.add(describe(element)));
-        } else if (value instanceof Map<?, ?> map) {
-            map.forEach((key, element) -> parts.add(describe(key) + "=" + describe(element)));
-        } else if (value instanceof Optional<?> optional) {
-            parts.add(describe(optional.orElse(null)));
-        } else if (value instanceof Date date) {
-            parts.add(date.toInstant().toString());
-        } else if (value instanceof RuntimeException failure) {
-            // Compiled code throws the JVM's own exceptions without their messages.
-            Throwable cause = ClassUtil.getRootCause(failure);
-            boolean isOfJvm = cause instanceof NullPointerException || cause instanceof ClassCastException;
-            parts.add(cause.getClass().getName()).add(isOfJvm ? "" : String.valueOf(failure.getMessage()));
-        } else {
-            parts.add(value instanceof byte[] bytes ? new String(bytes, ISO_8859_1) : value.toString());
+        switch (value) {
+            case Record _ ->
+                Arrays.stream(value.getClass().getDeclaredFields())
+                        .forEach(field -> parts.add(describe(read(field, value))));
+            case Collection<?> elements -> elements.forEach(element -> parts.add(describe(element)));
+            case Map<?, ?> map -> map.forEach((key, element) -> parts.add(describe(key) + "=" + describe(element)));
+            case Optional<?> optional -> parts.add(describe(optional.orElse(null)));
+            case Date date -> parts.add(date.toInstant().toString());
+            case RuntimeException failure -> {
+                // Compiled code throws the JVM's own exceptions without their messages.
+                Throwable cause = ClassUtil.getRootCause(failure);
+                boolean isOfJvm = cause instanceof NullPointerException || cause instanceof ClassCastException;
+                parts.add(cause.getClass().getName()).add(isOfJvm ? "" : String.valueOf(failure.getMessage()));
+            }
+            default -> parts.add(value instanceof byte[] bytes ? new String(bytes, ISO_8859_1) : value.toString());
         }
         return parts.toString();
     }

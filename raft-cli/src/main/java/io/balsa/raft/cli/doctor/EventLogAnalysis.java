@@ -45,7 +45,7 @@ final class EventLogAnalysis {
 
     private final Map<String, Long> counts = new TreeMap<>();
     private final PriorityQueue<Entry> timeline =
-            new PriorityQueue<>(Comparator.comparing(Entry::time).thenComparing(Entry::node));
+            new PriorityQueue<>(Comparator.comparing(Entry::time).thenComparingLong(Entry::node));
     private final PriorityQueue<Entry> slowest =
             new PriorityQueue<>(Comparator.comparingDouble(EventLogAnalysis::millisOf));
     private long skipped;

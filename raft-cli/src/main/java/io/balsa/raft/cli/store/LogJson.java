@@ -97,8 +97,7 @@ final class LogJson {
         return json;
     }
 
-    /** One entry; its payload in base 64, as it may be anything. */
-    /** The printer fills in {@link #DATA_FIELD}. */
+    /** One entry; its payload in base 64, as it may be anything. The printer fills in {@link #DATA_FIELD}. */
     static Map<String, @Nullable Object> entry(LogEntry entry) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("index", entry.index());

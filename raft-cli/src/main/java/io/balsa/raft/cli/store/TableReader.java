@@ -78,7 +78,7 @@ final class TableReader {
         if (count < 0 || in.read() >= 0) {
             throw new IOException("it is corrupt: it does not end after " + count + " tables");
         }
-        return tables;
+        return List.copyOf(tables);
     }
 
     private Table readTable() throws IOException, CommandFailure {

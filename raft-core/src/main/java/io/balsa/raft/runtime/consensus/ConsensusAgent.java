@@ -427,6 +427,7 @@ public final class ConsensusAgent extends AbstractAgent {
         return batch.size();
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType") // the core only reads the list, and a copy would cost every batch
     private static List<byte[]> commandsOf(List<Proposal> batch) {
         if (batch.size() == 1) {
             return List.of(batch.get(0).command());

@@ -182,7 +182,7 @@ public final class ProposalQueue {
             }
         }
         Collections.reverse(excess);
-        return excess;
+        return List.copyOf(excess);
     }
 
     /** Fails proposals that are not in the queue, and lets health report that. */

@@ -40,7 +40,7 @@ public final class AddressReport {
         for (Member member : members) {
             checks.addressProblem(overrides.apply(member)).ifPresent(problems::add);
         }
-        return problems;
+        return List.copyOf(problems);
     }
 
     /**

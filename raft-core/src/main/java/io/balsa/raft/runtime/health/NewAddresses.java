@@ -44,7 +44,7 @@ public record NewAddresses(boolean apply) {
                         + member.id().value() + " have the same address " + member.address());
             }
         }
-        return problems;
+        return List.copyOf(problems);
     }
 
     /** Whether a node that states its own address has a member's id at another address, or its address under another id. */

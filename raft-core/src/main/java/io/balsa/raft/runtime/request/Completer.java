@@ -12,6 +12,7 @@ public record Completer(Executor executor, Probe probe) {
     /** The default executor: the completing thread runs the callbacks. */
     public static final Executor DIRECT = Runnable::run;
 
+    @SuppressWarnings("ReferenceEquality") // DIRECT is a marker
     public static Completer of(NodeParts parts, Probe probe) {
         Executor callbacks = parts.callbackExecutor();
         return new Completer(callbacks == DIRECT ? DIRECT : parts.loader().on(callbacks), probe);
@@ -36,6 +37,7 @@ public record Completer(Executor executor, Probe probe) {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // DIRECT is a marker
     private boolean isDirect(CompletableFuture<?> future) {
         return executor == DIRECT
                 || (future instanceof RequestFuture<?> request && request.completion() == Completion.DIRECT);

@@ -12,6 +12,7 @@ public final class Waiters<T> {
 
     private volatile @Nullable Set<CompletableFuture<T>> futures; // null while it is empty, as it nearly always is
 
+    @SuppressWarnings("UndefinedEquals") // created here, and compared by identity
     public synchronized CompletableFuture<T> add() {
         CompletableFuture<T> future = new OwnedFuture<>();
         var _ = future.whenComplete((value, failure) -> remove(future));

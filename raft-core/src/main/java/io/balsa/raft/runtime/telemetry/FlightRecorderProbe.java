@@ -125,14 +125,17 @@ public final class FlightRecorderProbe implements Probe {
 
     @Override
     public void onSnapshot(SnapshotStage stage, SnapshotInfo snapshot) {
-        if (stage == SnapshotStage.TAKEN) {
-            end(taking, snapshot, false);
-            taking = null;
-        } else if (stage == SnapshotStage.RESTORING) {
-            restoring = beginSnapshot();
-        } else if (stage == SnapshotStage.RESTORED) {
-            end(restoring, snapshot, true);
-            restoring = null;
+        switch (stage) {
+            case TAKEN -> {
+                end(taking, snapshot, false);
+                taking = null;
+            }
+            case RESTORING -> restoring = beginSnapshot();
+            case RESTORED -> {
+                end(restoring, snapshot, true);
+                restoring = null;
+            }
+            default -> {}
         }
     }
 

@@ -112,7 +112,12 @@ final class AgentPoolTest {
         List<PooledAgent> agents =
                 IntStream.range(0, 600).mapToObj(id -> add(() -> ran.add(id))).toList();
 
-        pool.batch(() -> Stream.concat(agents.stream(), agents.stream()).forEach(PooledAgent::wake), false);
+        pool.batch(
+                () -> {
+                    agents.forEach(PooledAgent::wake);
+                    agents.forEach(PooledAgent::wake);
+                },
+                false);
         runUntilIdle();
 
         assertThat(ran).isEqualTo(IntStream.range(0, 600).boxed().toList());

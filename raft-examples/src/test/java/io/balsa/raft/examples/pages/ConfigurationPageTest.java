@@ -141,7 +141,7 @@ class ConfigurationPageTest {
             return Stream.of(Quantity.of(setting));
         }
         if (setting instanceof Map<?, ?> map) {
-            return map.values().stream().map(Quantity::of).sorted(Comparator.comparing(Quantity::value));
+            return map.values().stream().map(Quantity::of).sorted(Comparator.comparingDouble(Quantity::value));
         }
         if (!(setting instanceof Record)) {
             return Stream.empty();

@@ -49,42 +49,46 @@ final class FirstWorkQueue extends TimedTypedStateMachine<FirstWorkQueue.Change,
     /** Reads every string and list, so that a null is refused here and cannot stop the nodes in {@link #execute}. */
     @Override
     protected void check(Change change) {
-        if (change instanceof Submit submit) {
-            checkId(submit.id());
-            checkThat(
-                    submit.payload().length() <= MAX_PAYLOAD_CHARS,
-                    "a payload has at most " + MAX_PAYLOAD_CHARS + " characters");
-            checkThat(submit.delayMillis() >= 0, "the delay must not be negative");
-        } else if (change instanceof Claim claim) {
-            checkThat(claim.leaseMillis() > 0, "the lease must be positive");
-        } else if (change instanceof Complete complete) {
-            checkId(complete.id());
-            checkThat(complete.attempt() > 0, "attempts count from 1");
-        } else {
-            ((Delivered) change).slots().forEach(slot -> checkId(slot.id()));
+        switch (change) {
+            case Submit submit -> {
+                checkId(submit.id());
+                checkThat(
+                        submit.payload().length() <= MAX_PAYLOAD_CHARS,
+                        "a payload has at most " + MAX_PAYLOAD_CHARS + " characters");
+                checkThat(submit.delayMillis() >= 0, "the delay must not be negative");
+            }
+            case Claim claim -> checkThat(claim.leaseMillis() > 0, "the lease must be positive");
+            case Complete complete -> {
+                checkId(complete.id());
+                checkThat(complete.attempt() > 0, "attempts count from 1");
+            }
+            case Delivered delivered -> delivered.slots().forEach(slot -> checkId(slot.id()));
         }
     }
 
     @Override
     protected Reply execute(Change change) {
         Optional<Job> job = Optional.empty();
-        if (change instanceof Submit submit) {
-            if (!jobs.contains(submit.id()) && jobs.size() + outbox.size() < MAX_JOBS) {
-                job = Optional.of(add(new Job(submit.id(), submit.payload(), 0, now() + submit.delayMillis())));
+        switch (change) {
+            case Submit submit -> {
+                if (!jobs.contains(submit.id()) && jobs.size() + outbox.size() < MAX_JOBS) {
+                    job = Optional.of(add(new Job(submit.id(), submit.payload(), 0, now() + submit.delayMillis())));
+                }
             }
-        } else if (change instanceof Claim claim) {
-            job = ready.range()
-                    .first()
-                    .flatMap(row -> jobs.get(row.getKey().id()))
-                    .map(this::remove)
-                    .map(old -> add(new Job(old.id(), old.payload(), old.attempt() + 1, now() + claim.leaseMillis())));
-        } else if (change instanceof Complete complete) {
-            job = jobs.get(complete.id())
-                    .filter(held -> held.attempt() == complete.attempt())
-                    .map(held -> remove(held).at(now()));
-            job.ifPresent(done -> outbox.put(done.slot(), done));
-        } else {
-            ((Delivered) change).slots().forEach(outbox::remove);
+            case Claim claim ->
+                job = ready.range()
+                        .first()
+                        .flatMap(row -> jobs.get(row.getKey().id()))
+                        .map(this::remove)
+                        .map(old ->
+                                add(new Job(old.id(), old.payload(), old.attempt() + 1, now() + claim.leaseMillis())));
+            case Complete complete -> {
+                job = jobs.get(complete.id())
+                        .filter(held -> held.attempt() == complete.attempt())
+                        .map(held -> remove(held).at(now()));
+                job.ifPresent(done -> outbox.put(done.slot(), done));
+            }
+            case Delivered delivered -> delivered.slots().forEach(outbox::remove);
         }
         return new Reply(job);
     }

@@ -49,7 +49,7 @@ class WaitingForStateTest {
         CLUSTER
     }
 
-    private final class Register extends TypedStateMachine<Long, Long, String, Long> {
+    final class Register extends TypedStateMachine<Long, Long, String, Long> {
         private final State<Long> value = state(0L, Codec.int64());
 
         Register() {

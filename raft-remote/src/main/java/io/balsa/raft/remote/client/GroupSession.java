@@ -202,20 +202,22 @@ final class GroupSession {
 
         private void onResult(byte[] payload) {
             SessionAnswer answer = answerOf(payload);
-            if (answer instanceof SessionAnswer.Executed executed) {
-                if (!call.isUrgent) {
-                    waiting.onResult(environment.nanoTime() - startNanos);
+            switch (answer) {
+                case SessionAnswer.Executed executed -> {
+                    if (!call.isUrgent) {
+                        waiting.onResult(environment.nanoTime() - startNanos);
+                    }
+                    owner.sequences.resolve(sequence);
+                    origins.add(group, owner.history, executed.index());
+                    call.complete(new Applied(executed.index(), executed.term(), executed.result()));
                 }
-                owner.sequences.resolve(sequence);
-                origins.add(group, owner.history, executed.index());
-                call.complete(new Applied(executed.index(), executed.term(), executed.result()));
-            } else if (answer instanceof SessionAnswer.ResultDropped dropped) {
-                fail(new ResultDroppedException(dropped.index(), dropped.term()));
-            } else if (answer instanceof SessionAnswer.Refused refused) {
-                onRefused(refused.reason());
-            } else {
-                mayBeApplied = true;
-                giveUp(new IllegalStateException(UNEXPECTED)); // a retry would get the same reply
+                case SessionAnswer.ResultDropped dropped ->
+                    fail(new ResultDroppedException(dropped.index(), dropped.term()));
+                case SessionAnswer.Refused refused -> onRefused(refused.reason());
+                case null, default -> {
+                    mayBeApplied = true;
+                    giveUp(new IllegalStateException(UNEXPECTED)); // a retry would get the same reply
+                }
             }
             onAttemptEnded();
         }

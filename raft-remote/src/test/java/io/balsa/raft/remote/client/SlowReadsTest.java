@@ -11,6 +11,7 @@ import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.runtime.request.Completion;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,7 +28,8 @@ class SlowReadsTest {
         ClientCore client = endpoints.client(30_000);
 
         var report = send(client, REPORT);
-        endpoints.finish(CompletableFuture.allOf(send(client, LOOKUP), send(client, LOOKUP), send(client, LOOKUP)));
+        endpoints.finish(CompletableFuture.allOf(
+                Stream.generate(() -> send(client, LOOKUP)).limit(3).toArray(CompletableFuture<?>[]::new)));
 
         assertThat(endpoints.nowMillis()).isEqualTo(1);
         for (int i = 0; i < 200; i++) {
@@ -111,7 +113,8 @@ class SlowReadsTest {
     @Test
     void aTimeoutSaysThatTheQueryNeverLeftTheClient() {
         ClientCore client = endpoints.client(50);
-        var _ = CompletableFuture.allOf(send(client, REPORT), send(client, REPORT));
+        var _ = send(client, REPORT);
+        var _ = send(client, REPORT);
         endpoints.pass(1);
 
         assertThat(timeoutOf(send(client, LOOKUP))).contains("waited in this client behind earlier requests");

@@ -40,7 +40,7 @@ class FollowUpsTest {
     private static final Caller CLIENT = callerWith(Right.READ, Right.WRITE);
 
     /** Returns each command and each query as its result. */
-    private static final class Echo implements StateMachine, QueryHandler {
+    static final class Echo implements StateMachine, QueryHandler {
         @Override
         public byte[] apply(Command command) {
             return command.data();

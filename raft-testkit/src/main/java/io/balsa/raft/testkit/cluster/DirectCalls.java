@@ -17,27 +17,26 @@ final class DirectCalls {
      * @param before the membership for which the step was planned
      */
     static CompletableFuture<Membership> send(MembershipAdmin admin, MembershipChange.Step step, Membership before) {
-        if (step instanceof MembershipChange.Add add) {
-            long id = add.member().id().value();
-            return add.asVoter()
-                    ? admin.addVoter(id, add.member().address())
-                    : admin.addLearner(id, add.member().address());
-        } else if (step instanceof MembershipChange.Promote promote) {
-            return admin.promote(promote.id().value());
-        } else if (step instanceof MembershipChange.Demote demote) {
-            return admin.demote(demote.id().value());
-        } else if (step instanceof MembershipChange.Remove remove) {
-            return admin.remove(remove.id().value());
-        } else if (step instanceof MembershipChange.Alter alter) {
-            Member member = alter.member();
-            boolean sameAddress = before.member(member.id())
-                    .map(Member::address)
-                    .filter(member.address()::equals)
-                    .isPresent();
-            return sameAddress
-                    ? admin.setPriority(member.id().value(), member.priority())
-                    : admin.changeAddress(member.id().value(), member.address());
-        }
-        throw new IllegalStateException("unknown step " + step);
+        return switch (step) {
+            case MembershipChange.Add add -> {
+                long id = add.member().id().value();
+                yield add.asVoter()
+                        ? admin.addVoter(id, add.member().address())
+                        : admin.addLearner(id, add.member().address());
+            }
+            case MembershipChange.Promote promote -> admin.promote(promote.id().value());
+            case MembershipChange.Demote demote -> admin.demote(demote.id().value());
+            case MembershipChange.Remove remove -> admin.remove(remove.id().value());
+            case MembershipChange.Alter alter -> {
+                Member member = alter.member();
+                boolean sameAddress = before.member(member.id())
+                        .map(Member::address)
+                        .filter(member.address()::equals)
+                        .isPresent();
+                yield sameAddress
+                        ? admin.setPriority(member.id().value(), member.priority())
+                        : admin.changeAddress(member.id().value(), member.address());
+            }
+        };
     }
 }

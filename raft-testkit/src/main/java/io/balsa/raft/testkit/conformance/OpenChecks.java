@@ -133,6 +133,7 @@ final class OpenChecks {
         Expect.equal(fixture.reopen().last(), at(2, 1), "the last entry after a restart");
     }
 
+    @SuppressWarnings("ReferenceEquality") // asks whether the same instance was opened again
     private static void closeReleasesTheStore(StorageFixture fixture) {
         Storage first = fixture.storage();
         fixture.append(run(1, 1, "x"));

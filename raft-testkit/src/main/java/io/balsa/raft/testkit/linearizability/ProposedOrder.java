@@ -18,7 +18,7 @@ final class ProposedOrder<I, O> {
         order = operations.stream()
                 .filter(operation -> operation.guess() != Operation.NEVER)
                 .sorted(Comparator.comparingLong((Operation<I, O> operation) -> operation.guess())
-                        .thenComparing(operation -> operation.begin()))
+                        .thenComparingLong(operation -> operation.begin()))
                 .toList();
         coversAllCompleted = operations.stream()
                 .allMatch(operation -> operation.output().isEmpty() || operation.guess() != Operation.NEVER);

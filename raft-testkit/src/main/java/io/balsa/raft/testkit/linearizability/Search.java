@@ -179,8 +179,8 @@ final class Search<S, I, O> {
             }
             // Tries reads first, then follows the caller's ordering hints (guess), then the order of the returns.
             candidates.sort(Comparator.comparing((Integer i) -> !reads.get(i))
-                    .thenComparing(i -> completed.get(i).guess())
-                    .thenComparing(i -> completed.get(i).end()));
+                    .thenComparingLong(i -> completed.get(i).guess())
+                    .thenComparingLong(i -> completed.get(i).end()));
         }
 
         /** Places a completed operation in an untried way; null if none is left or the step limit is reached. */

@@ -88,14 +88,12 @@ final class TransferRules {
         boolean hasServedLease = false;
         boolean hasRefusedCommands = false;
         for (Notice notice : ready.notices()) {
-            if (notice instanceof Notice.ChangeRefused refused) {
-                hasRequestEnded |= requests.remove(refused.request()) != null;
-            } else if (notice instanceof Notice.TransferDone done) {
-                hasRequestEnded |= requests.remove(done.request()) != null;
-            } else if (notice instanceof Notice.ProposalsRefused refused) {
-                hasRefusedCommands |= refused.reason() == Notice.Refusal.TRANSFER_IN_PROGRESS;
-            } else {
-                hasServedLease |= notice instanceof Notice.LeaseReady;
+            switch (notice) {
+                case Notice.ChangeRefused refused -> hasRequestEnded |= requests.remove(refused.request()) != null;
+                case Notice.TransferDone done -> hasRequestEnded |= requests.remove(done.request()) != null;
+                case Notice.ProposalsRefused refused ->
+                    hasRefusedCommands |= refused.reason() == Notice.Refusal.TRANSFER_IN_PROGRESS;
+                default -> hasServedLease |= notice instanceof Notice.LeaseReady;
             }
         }
         if (staysLeader && !hasRequestEnded) {

@@ -26,7 +26,7 @@ final class RaftClusterTest {
     private static final Protocol<Long, Long, String, Long> PROTOCOL =
             new Protocol<>(Codec.int64(), Codec.int64(), Codec.utf8(), Codec.int64());
 
-    private static final class Counter extends TypedStateMachine<Long, Long, String, Long> {
+    static final class Counter extends TypedStateMachine<Long, Long, String, Long> {
 
         final State<Long> total = state(0L, Codec.int64());
 

@@ -161,7 +161,7 @@ class RandomHistoriesTest {
             for (int i = 0; i < randomizedResponses; i++) {
                 randomizeOneResponse(operations, draws);
             }
-            operations.sort(Comparator.comparing(Operation::begin));
+            operations.sort(Comparator.comparingLong(Operation::begin));
             check.accept(seed, operations);
         }
     }

@@ -96,7 +96,7 @@ class ControlStreamTest {
 
         await().atMost(TIMEOUT)
                 .until(() -> nodes.all().stream()
-                        .anyMatch(node -> node != leader
+                        .anyMatch(node -> !node.equals(leader)
                                 && node.status().isLeader()
                                 && node.status().term() > term));
         assertThat(blocked).failsWithin(TIMEOUT);

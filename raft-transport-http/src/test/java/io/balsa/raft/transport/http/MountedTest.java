@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URL;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -201,8 +201,8 @@ class MountedTest {
     }
 
     private static int status(HttpServer server, String path) throws IOException {
-        HttpURLConnection connection =
-                (HttpURLConnection) new URL("http://" + addressOf(server) + path).openConnection();
+        HttpURLConnection connection = (HttpURLConnection)
+                URI.create("http://" + addressOf(server) + path).toURL().openConnection();
         try {
             return connection.getResponseCode();
         } finally {

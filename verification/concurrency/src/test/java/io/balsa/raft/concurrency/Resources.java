@@ -160,14 +160,14 @@ final class Resources {
     }
 
     private Object trackResult(Object result) {
-        if (result instanceof Storage storage) {
-            return proxy(Storage.class, storage); // a group's storage holds nothing until it is opened
-        } else if (result instanceof SnapshotSink sink) {
-            return track(SnapshotSink.class, sink);
-        } else if (result instanceof Optional<?> found && found.orElse(null) instanceof SnapshotSource source) {
-            return Optional.of(track(SnapshotSource.class, source));
-        }
-        return result;
+        return switch (result) {
+            case Storage storage -> proxy(Storage.class, storage); // a group's storage holds nothing until it is opened
+            case SnapshotSink sink -> track(SnapshotSink.class, sink);
+            case Optional<?> found
+            when found.orElse(null) instanceof SnapshotSource source ->
+                Optional.of(track(SnapshotSource.class, source));
+            case null, default -> result;
+        };
     }
 
     /** Waits, because a thread ends a little after its last action. */

@@ -84,7 +84,8 @@ abstract class LeasesContract<S extends TimedStateMachine> {
 
         awaitLive(0);
 
-        assertThat(cluster.inspect(cluster.leader(), S::nextDeadline)).isEqualTo(NO_DEADLINE);
+        assertThat(cluster.inspect(cluster.leader(), TimedStateMachine::nextDeadline))
+                .isEqualTo(NO_DEADLINE);
     }
 
     @Test
@@ -106,7 +107,7 @@ abstract class LeasesContract<S extends TimedStateMachine> {
         long distant = client.propose(HOUR).join();
         long near = client.propose(500L).join();
         for (long id = 1; id <= 3; id++) {
-            assertThat(cluster.inspect(id, S::nextDeadline)).isIn(near, distant);
+            assertThat(cluster.inspect(id, TimedStateMachine::nextDeadline)).isIn(near, distant);
             cluster.node(id).snapshots().trigger().join();
         }
 
@@ -176,12 +177,12 @@ abstract class LeasesContract<S extends TimedStateMachine> {
     private void assertAllNodesAreAt(long passed, long distant) {
         assertThat(client.read("ended").join()).isGreaterThanOrEqualTo(passed);
         for (long id = 1; id <= 3; id++) {
-            assertThat(cluster.inspect(id, S::nextDeadline)).isEqualTo(distant);
+            assertThat(cluster.inspect(id, TimedStateMachine::nextDeadline)).isEqualTo(distant);
         }
         long next = client.propose(HOUR / 2).join();
         assertThat(next).isGreaterThanOrEqualTo(passed + HOUR / 2);
         for (long id = 1; id <= 3; id++) {
-            assertThat(cluster.inspect(id, S::nextDeadline)).isEqualTo(next);
+            assertThat(cluster.inspect(id, TimedStateMachine::nextDeadline)).isEqualTo(next);
         }
     }
 

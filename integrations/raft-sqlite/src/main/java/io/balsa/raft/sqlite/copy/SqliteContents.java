@@ -206,19 +206,21 @@ public final class SqliteContents implements StateContents {
 
     private static void writeValue(ResultSet row, int column, DataOutputStream out) throws SQLException, IOException {
         Object value = row.getObject(column);
-        if (value == null) {
-            out.write(NULL);
-        } else if (value instanceof Double real) {
-            out.write(REAL);
-            out.writeDouble(real);
-        } else if (value instanceof Number integer) {
-            out.write(INTEGER);
-            out.writeLong(integer.longValue());
-        } else if (value instanceof String text) {
-            boolean malformed = text.indexOf(REPLACEMENT_CHARACTER) >= 0; // decoding may have hidden a difference
-            writeBytes(TEXT, malformed ? row.getBytes(column) : text.getBytes(UTF_8), out);
-        } else {
-            writeBytes(BLOB, (byte[]) value, out);
+        switch (value) {
+            case null -> out.write(NULL);
+            case Double real -> {
+                out.write(REAL);
+                out.writeDouble(real);
+            }
+            case Number integer -> {
+                out.write(INTEGER);
+                out.writeLong(integer.longValue());
+            }
+            case String text -> {
+                boolean malformed = text.indexOf(REPLACEMENT_CHARACTER) >= 0; // decoding may have hidden a difference
+                writeBytes(TEXT, malformed ? row.getBytes(column) : text.getBytes(UTF_8), out);
+            }
+            default -> writeBytes(BLOB, (byte[]) value, out);
         }
     }
 

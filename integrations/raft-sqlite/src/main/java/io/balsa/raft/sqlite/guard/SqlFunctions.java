@@ -226,14 +226,11 @@ public final class SqlFunctions implements AutoCloseable {
         }
 
         private void returnValue(@Nullable Object value) throws SQLException {
-            if (value instanceof String text) {
-                result(text);
-            } else if (value instanceof Double real) {
-                result(real.doubleValue());
-            } else if (value instanceof Number integer) {
-                result(integer.longValue());
-            } else {
-                result();
+            switch (value) {
+                case String text -> result(text);
+                case Double real -> result(real.doubleValue());
+                case Number integer -> result(integer.longValue());
+                case null, default -> result();
             }
         }
     }

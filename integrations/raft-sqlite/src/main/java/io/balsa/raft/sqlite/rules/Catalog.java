@@ -125,7 +125,7 @@ public final class Catalog {
                 }
             }
         }
-        return names;
+        return List.copyOf(names);
     }
 
     // SQLite goes by the name alone, even if the options of a full-text table say that it has no such table.

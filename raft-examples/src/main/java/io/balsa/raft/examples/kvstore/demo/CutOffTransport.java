@@ -35,7 +35,7 @@ public final class CutOffTransport extends ForwardingTransport {
                 }
             }
 
-            /** A real partition would hide the peer's death too. */
+            // A real partition would hide the peer's death too.
             @Override
             public void onGone(NodeId peer) {
                 if (!isCutOff.getAsBoolean()) {

@@ -84,7 +84,7 @@ final class DemoServers implements AutoCloseable {
         return servers.entrySet().stream()
                 .filter(entry -> entry.getValue().condition == Condition.RUNNING && !entry.getValue().cutOff)
                 .max(Comparator.comparing((Map.Entry<Long, Server> entry) -> entry.getValue().leads)
-                        .thenComparing(entry -> entry.getValue().term))
+                        .thenComparingLong(entry -> entry.getValue().term))
                 .map(entry -> cluster.client(entry.getKey()))
                 .orElseGet(() -> cluster.client(1));
     }

@@ -108,7 +108,10 @@ public final class Reserve {
      */
     public synchronized void grow(DiskFile segment, long size) throws IOException {
         long before = segment.size();
-        while (size > before) {
+        if (size <= before) {
+            return;
+        }
+        while (true) { // each failure shrinks the reserve, until it is used up
             try {
                 segment.preallocate(size);
                 return;

@@ -53,8 +53,7 @@ class ExhaustiveCorruptionTest {
      * @param workload the workload that wrote it
      * @param contentsIfTorn the minimum contents if its last batch is treated as torn; empty if it was closed cleanly
      */
-    private record Sample(
-            String name, Workload workload, FaultyDisk disk, Contents intact, Optional<Contents> contentsIfTorn) {
+    record Sample(String name, Workload workload, FaultyDisk disk, Contents intact, Optional<Contents> contentsIfTorn) {
 
         boolean isTorn(Contents found) {
             return contentsIfTorn.isPresent()

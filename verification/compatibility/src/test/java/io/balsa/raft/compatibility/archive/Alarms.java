@@ -64,7 +64,7 @@ record Alarms(long near, long far, long last, String journal) {
         return new Alarms(0, far, last, journal + (journal.contains(SEQUEL) ? "rang" : "rang at " + now) + "\n");
     }
 
-    private abstract static class InDatabase implements Application {
+    abstract static class InDatabase implements Application {
 
         abstract Alarms current();
 

@@ -25,7 +25,7 @@ class WitnessFaultsIT extends WitnessedGroup {
 
     private static final int MAX_MARKER_BYTES = 4096;
 
-    private enum Relief {
+    enum Relief {
         DEMOTION,
         RETURN
     }

@@ -270,18 +270,20 @@ final class SimulatedGroup {
     void checkWrite(long command, CompletableFuture<Applied> result) {
         CounterHistory.Start start = clientHistory.now();
         var _ = result.whenComplete((applied, failure) -> check(() -> {
-            if (failure == null) {
-                cluster.outcomes.count(OutcomeCounts.Kind.ACKNOWLEDGED);
-                clientHistory.onAcknowledged(
-                        command, ByteBuffer.wrap(applied.result()).getLong(), start);
-            } else if (failure instanceof ResultDroppedException) {
-                clientHistory.onResultDropped(command);
-            } else if (failure instanceof RaftException refusal && refusal.outcome() == Outcome.NOT_APPLIED) {
-                cluster.outcomes.count(OutcomeCounts.Kind.REFUSED);
-                clientHistory.onRefused(command);
-                cluster.frameLimits.ifPresent(limits -> limits.onCommandFailed(refusal));
-            } else {
-                onFailed(OutcomeCounts.Kind.UNKNOWN, failure);
+            switch (failure) {
+                case null -> {
+                    cluster.outcomes.count(OutcomeCounts.Kind.ACKNOWLEDGED);
+                    clientHistory.onAcknowledged(
+                            command, ByteBuffer.wrap(applied.result()).getLong(), start);
+                }
+                case ResultDroppedException _ -> clientHistory.onResultDropped(command);
+                case RaftException refusal
+                when refusal.outcome() == Outcome.NOT_APPLIED -> {
+                    cluster.outcomes.count(OutcomeCounts.Kind.REFUSED);
+                    clientHistory.onRefused(command);
+                    cluster.frameLimits.ifPresent(limits -> limits.onCommandFailed(refusal));
+                }
+                default -> onFailed(OutcomeCounts.Kind.UNKNOWN, failure);
             }
         }));
     }

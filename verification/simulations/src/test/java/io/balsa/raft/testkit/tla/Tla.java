@@ -17,24 +17,20 @@ final class Tla {
     private Tla() {}
 
     static String of(Object value) {
-        if (value instanceof List<?> tuple) {
-            return tuple.stream().map(Tla::of).collect(joining(", ", "<<", ">>"));
-        } else if (value instanceof Set<?> set) {
-            return set.stream().map(Tla::of).sorted().collect(joining(", ", "{", "}"));
-        } else if (value instanceof Map<?, ?> fields) {
-            return fields.entrySet().stream()
-                    .map(field -> field.getKey() + " |-> " + of(field.getValue()))
-                    .sorted()
-                    .collect(joining(", ", "[", "]"));
-        } else if (value instanceof LogPosition position) {
-            return of(List.of(position.term(), Math.min(position.index(), UNKNOWN_INDEX)));
-        } else if (value instanceof Optional<?> optional) {
-            return optional.map(Tla::of).orElse("0");
-        } else if (value instanceof NodeId id) {
-            return of(id.value());
-        } else if (value instanceof Boolean flag) {
-            return flag ? "TRUE" : "FALSE";
-        }
-        return value instanceof String text ? '"' + text + '"' : ((Number) value).toString();
+        return switch (value) {
+            case List<?> tuple -> tuple.stream().map(Tla::of).collect(joining(", ", "<<", ">>"));
+            case Set<?> set -> set.stream().map(Tla::of).sorted().collect(joining(", ", "{", "}"));
+            case Map<?, ?> fields ->
+                fields.entrySet().stream()
+                        .map(field -> field.getKey() + " |-> " + of(field.getValue()))
+                        .sorted()
+                        .collect(joining(", ", "[", "]"));
+            case LogPosition position -> of(List.of(position.term(), Math.min(position.index(), UNKNOWN_INDEX)));
+            case Optional<?> optional -> optional.map(Tla::of).orElse("0");
+            case NodeId id -> of(id.value());
+            case Boolean flag -> flag ? "TRUE" : "FALSE";
+            case String text -> '"' + text + '"';
+            default -> ((Number) value).toString();
+        };
     }
 }

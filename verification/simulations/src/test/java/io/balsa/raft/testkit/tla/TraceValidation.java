@@ -17,20 +17,6 @@ import java.util.stream.Collectors;
 public final class TraceValidation {
 
     private static final Pattern REPORT = Pattern.compile("<<\"possible steps\", (\\d+), (\\d+)>>");
-    private static final String MODULE = """
-            ---- MODULE Recorded ----
-            EXTENDS Naturals
-            Servers == 1..%s
-            Voters == 1..%s
-            Runs == <<
-            %s
-            >>
-            ====
-            """;
-    private static final String CONFIGURATION = """
-            CONSTANTS Server <- Servers  InitialVoters <- Voters  Unmarked = {}  MaxTerm = %s
-            INIT Start  NEXT Steps  VIEW View  CHECK_DEADLOCK FALSE
-            """;
 
     private TraceValidation() {}
 
@@ -53,10 +39,21 @@ public final class TraceValidation {
     /** The runs must have the same initial voters, which are a constant of the specification. */
     private static List<MatchResult> runTlc(List<String> runs, Path directory) throws IOException {
         Tlc tlc = new Tlc(directory);
-        Files.writeString(
-                directory.resolve("Recorded.tla"),
-                MODULE.formatted(max("servers", runs), max("voters", runs), String.join("\n, ", runs)));
-        String output = tlc.check("Trace", CONFIGURATION.formatted(max("terms", runs)));
+        Files.writeString(directory.resolve("Recorded.tla"), """
+                ---- MODULE Recorded ----
+                EXTENDS Naturals
+                Servers == 1..%s
+                Voters == 1..%s
+                Runs == <<
+                %s
+                >>
+                ====
+                """.formatted(
+                        max("servers", runs), max("voters", runs), String.join("\n, ", runs)));
+        String output = tlc.check("Trace", """
+                CONSTANTS Server <- Servers  InitialVoters <- Voters  Unmarked = {}  MaxTerm = %s
+                INIT Start  NEXT Steps  VIEW View  CHECK_DEADLOCK FALSE
+                """.formatted(max("terms", runs)));
         List<MatchResult> reports = REPORT.matcher(output).results().toList();
         assertThat(output.contains(Tlc.NO_ERROR) && reports.size() == runs.size())
                 .withFailMessage("TLC failed: %.4000s", output)

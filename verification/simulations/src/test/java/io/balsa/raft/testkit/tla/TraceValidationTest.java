@@ -112,7 +112,7 @@ class TraceValidationTest {
         List<String> failures = new ArrayList<>();
         List<Long> sorted = LongStream.range(from, from + seeds)
                 .boxed()
-                .sorted(Comparator.comparing(
+                .sorted(Comparator.comparingInt(
                         seed -> Plan.of(seed).initialMembership().voters().size()))
                 .toList();
         for (int first = 0; first < seeds; first += RUNS_PER_PROCESS) {
