@@ -55,7 +55,7 @@ public final class UnsavedFields {
             try {
                 return new UnsavedFields(type).find();
             } catch (IOException | IndexOutOfBoundsException | IllegalArgumentException | LinkageError e) {
-                // A class file of a later Java must not keep a sound service from starting.
+                // A class file that this JDK cannot parse must not keep a sound service from starting.
                 LoggerFactory.getLogger("io.balsa.raft")
                         .warn("Cannot read the code of {}; make sure that its fields hold no state", type.getName(), e);
                 return List.of();
