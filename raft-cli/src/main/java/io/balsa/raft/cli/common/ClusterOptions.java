@@ -158,6 +158,12 @@ public final class ClusterOptions {
                         .build());
     }
 
+    /** Closes the admin clients, whose threads would delay the JVM's exit (ADR 292). */
+    void closeClients() {
+        clients.values().forEach(client -> client.http().close());
+        clients.clear();
+    }
+
     /** A new client for commands and queries, which the caller closes. */
     public RaftClient serviceClient(String clusterName) {
         return credentials

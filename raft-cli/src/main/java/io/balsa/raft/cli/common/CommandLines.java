@@ -39,12 +39,13 @@ public final class CommandLines {
                 .setExecutionExceptionHandler((failure, command, result) -> failed(failure, command));
     }
 
-    /** Runs the command, and reports what it waits for if it asks a cluster. */
+    /** Runs the command. If it asks a cluster, reports what it waits for, and closes its clients afterwards. */
     private static int execute(ParseResult line) {
         CommandLine command =
                 line.asCommandLineList().get(line.asCommandLineList().size() - 1);
-        Optional<WaitReporter> reporter = clusterOptionsOf(command.getCommandSpec())
-                .map(options -> WaitReporter.start(line.commandSpec().name(), command.getErr(), options));
+        Optional<ClusterOptions> cluster = clusterOptionsOf(command.getCommandSpec());
+        Optional<WaitReporter> reporter =
+                cluster.map(options -> WaitReporter.start(line.commandSpec().name(), command.getErr(), options));
         try {
             return new CommandLine.RunLast().execute(line);
         } catch (NoClassDefFoundError e) {
@@ -59,6 +60,7 @@ public final class CommandLines {
                     command);
         } finally {
             reporter.ifPresent(WaitReporter::close);
+            cluster.ifPresent(ClusterOptions::closeClients);
         }
     }
 

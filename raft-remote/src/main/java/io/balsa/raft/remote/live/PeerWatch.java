@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 
@@ -38,7 +38,12 @@ final class PeerWatch implements AutoCloseable {
     private final AddressBook addresses;
     private final LiveStream stream;
     private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "raft-live-peers"));
+            new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "raft-live-peers")) {
+                @Override
+                protected void terminated() {
+                    client.ifPresent(admin -> admin.http().close());
+                }
+            };
     private final Set<String> shown = new TreeSet<>(); // this field and the next: timer thread only
     private final Set<NodeId> needCredentials = new HashSet<>();
     private Optional<AdminClient> client = Optional.empty();

@@ -68,5 +68,6 @@ final class StreamRelay implements AutoCloseable {
     public void close() {
         closed = true;
         thread.interrupt();
+        http.shutdownNow();
     }
 }
