@@ -166,6 +166,7 @@
           <archive>
             <manifestEntries>
               <Class-Path>lib/rocksdbjni.jar lib/sqlite-jdbc.jar</Class-Path>
+              <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
             </manifestEntries>
           </archive>
         </configuration>

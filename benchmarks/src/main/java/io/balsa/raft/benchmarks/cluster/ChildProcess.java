@@ -53,7 +53,13 @@ final class ChildProcess implements AutoCloseable {
     /** Starts a main class that replies as {@link Conversation} does. */
     static ChildProcess start(String name, List<String> jvm, String classPath, Class<?> main, List<String> arguments)
             throws IOException {
-        List<String> program = new ArrayList<>(List.of("-cp", classPath, main.getName()));
+        // The databases load native code, and Protobuf and the peers use Unsafe. Each would make the JVM warn.
+        List<String> program = new ArrayList<>(List.of(
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-cp",
+                classPath,
+                main.getName()));
         program.addAll(arguments);
         return new ChildProcess(name, jvm, program, Optional.empty());
     }
