@@ -48,7 +48,7 @@ public enum FileAccess {
     /** Creates the directory unless it exists. Missing parents follow the umask, because they may come to hold other things. */
     public void ensureDirectory(Path directory) throws IOException {
         Path parent = directory.toAbsolutePath().getParent();
-        if (parent != null && !Files.isDirectory(parent)) { // createDirectories refuses a symbolic link on older JDKs
+        if (parent != null) {
             Files.createDirectories(parent);
         }
         try {

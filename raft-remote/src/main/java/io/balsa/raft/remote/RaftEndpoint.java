@@ -131,8 +131,7 @@ public final class RaftEndpoint implements AutoCloseable {
     /**
      * Serves one request of any server, and blocks until the response is sent. After an exception, abort the connection.
      *
-     * <p>A watch request blocks for seconds. Before JDK 24, each waiting virtual thread occupies a carrier thread, of which the JVM has at
-     * most 256 by default, so use platform threads for that many clients.
+     * <p>A watch request blocks for seconds.
      */
     public void serve(Exchange exchange) throws IOException {
         if (announcer.isClosed()) {

@@ -41,15 +41,11 @@ record LoadChoice(LoadKind kind, Optional<Integer> size) {
     }
 
     private static LoadKind kindOf(String name) {
-        LoadKind kind = Stream.of(LoadKind.values())
+        return Stream.of(LoadKind.values())
                 .filter(known -> known.toString().equalsIgnoreCase(name))
                 .findFirst()
                 .orElseThrow(() ->
                         new TypeConversionException("'" + name + "' is not one of " + List.of(LoadKind.values())));
-        if (!kind.isSupported()) {
-            throw new TypeConversionException("'" + kind + "' needs JDK 21 or later");
-        }
-        return kind;
     }
 
     /** One order for its own size, or else one for each concurrency. */

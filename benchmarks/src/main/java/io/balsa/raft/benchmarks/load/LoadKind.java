@@ -4,7 +4,6 @@ import io.balsa.raft.benchmarks.support.Labels;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 
 /** The ways in which an application issues requests. */
@@ -52,28 +51,11 @@ public enum LoadKind {
         return switch (this) {
             case ASYNC -> ThreadLoop.async(operations);
             case BLOCKING -> ThreadLoop.blocking(operations, Thread::new);
-            case VIRTUAL -> ThreadLoop.blocking(operations, virtualThreads());
+            case VIRTUAL -> ThreadLoop.blocking(operations, Thread.ofVirtual().factory());
             case CALLBACKS -> new ClosedLoop(operations);
             case OPEN, POISSON, LEADER_READS, FOLLOWER_READS ->
                 throw new IllegalArgumentException("an open loop needs a rate");
         };
-    }
-
-    /** Whether this JDK can run the load. */
-    public boolean isSupported() {
-        return this != VIRTUAL || Runtime.version().feature() >= 21;
-    }
-
-    /** Uses reflection because the module is compiled for Java 17. */
-    private static ThreadFactory virtualThreads() {
-        try {
-            Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
-            return (ThreadFactory) Class.forName("java.lang.Thread$Builder")
-                    .getMethod("factory")
-                    .invoke(builder);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("virtual threads need JDK 21 or later", e);
-        }
     }
 
     @Override

@@ -103,7 +103,7 @@ final class LoadTest {
     }
 
     static Stream<LoadKind> applicationLoads() {
-        return Stream.of(LoadKind.ASYNC, LoadKind.BLOCKING, LoadKind.VIRTUAL).filter(LoadKind::isSupported);
+        return Stream.of(LoadKind.ASYNC, LoadKind.BLOCKING, LoadKind.VIRTUAL);
     }
 
     @ParameterizedTest

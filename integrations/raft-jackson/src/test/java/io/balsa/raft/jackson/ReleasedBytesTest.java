@@ -21,11 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Pins what commands see below library level 3 to the bytes of release aa17bb19. */
 final class ReleasedBytesTest {
 
-    /** Computed with that release's jars, in the order of {@link #codecs}. They differ because the JDKs' numbers do. */
-    private static final List<Long> ON_JDK_17 =
-            List.of(1999724945L, 419304778L, 1999724945L, 1999724945L, 1999724945L, 1999724945L);
-
-    private static final List<Long> FROM_JDK_19 =
+    /** Computed with that release's jars, in the order of {@link #codecs}. */
+    private static final List<Long> RELEASED =
             List.of(333717540L, 831820467L, 333717540L, 333717540L, 333717540L, 333717540L);
 
     record Receipt(Map<Name, Long> balances, Optional<String> memo) {}
@@ -47,7 +44,7 @@ final class ReleasedBytesTest {
         List<Long> checksums =
                 codecs().stream().map(ReleasedBytesTest::checksum).toList();
 
-        assertThat(checksums).isEqualTo(Runtime.version().feature() < 19 ? ON_JDK_17 : FROM_JDK_19);
+        assertThat(checksums).isEqualTo(RELEASED);
     }
 
     /** Computed with the jars of release 145d76c5. */

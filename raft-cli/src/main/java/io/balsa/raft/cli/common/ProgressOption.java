@@ -23,16 +23,9 @@ public final class ProgressOption {
     }
 
     /** Whether the process runs in a terminal. Progress reports are for people, not for files. */
-    @SuppressWarnings("SystemConsoleNull") // the code below handles the change in JDK 22
+    @SuppressWarnings("SystemConsoleNull") // it is null without a terminal, unless jdk.console names another provider
     private static boolean hasTerminal() {
         Console console = System.console();
-        if (console == null) {
-            return false;
-        }
-        try { // from JDK 22 on, a console may exist without a terminal, so ask Console.isTerminal
-            return Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
-        } catch (ReflectiveOperationException e) {
-            return true;
-        }
+        return console != null && console.isTerminal();
     }
 }

@@ -47,11 +47,10 @@ class UndeployTest {
     static final class Container {
 
         public static void main(String[] args) throws Exception {
-            // On JDK 17, the JDK's timer thread keeps the class loader of its first user.
+            // The JDK's timer thread keeps the class loader of its first user.
             var _ = new CompletableFuture<>().orTimeout(1, TimeUnit.MILLISECONDS);
             WeakReference<ClassLoader> loader = deployAndUndeploy("first");
-            // JDK 17 also caches the types of the latest record whose methods it linked, until a redeployment replaces
-            // them.
+            // It also softly caches the types of the latest record whose equals it linked, until others replace them.
             deployAndUndeploy("second");
             await().atMost(Duration.ofSeconds(40))
                     .pollInterval(Duration.ofMillis(500))

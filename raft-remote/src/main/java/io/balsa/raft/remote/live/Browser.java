@@ -40,7 +40,7 @@ final class Browser implements Response.Body {
 
     @Override
     public void writeTo(OutputStream out) throws IOException {
-        // In newer JDKs the headers wait for the first flush, and the browser for the headers.
+        // The headers wait for the first flush, and the browser for the headers.
         out.write(SIGN_OF_LIFE);
         out.flush();
         try {

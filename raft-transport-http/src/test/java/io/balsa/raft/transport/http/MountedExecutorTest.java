@@ -40,8 +40,6 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -120,7 +118,6 @@ class MountedExecutorTest {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void knowsThatVirtualThreadsSuffice() throws Exception {
         Application application = mount(executor("virtual", 0), builder());
 
@@ -167,31 +164,6 @@ class MountedExecutorTest {
         }
     }
 
-    /** Runs in a child JVM that has one carrier thread. */
-    static final class VirtualThreads {
-
-        public static void main(String[] args) throws Exception {
-            MountedExecutorTest test = new MountedExecutorTest();
-            try {
-                Application application = test.mount(test.executor("virtual", 0), builder());
-                test.deliverOnEveryLane(test.peer(2, application, settings -> settings));
-                awaitPage(application);
-            } finally {
-                test.close();
-            }
-        }
-    }
-
-    @Test
-    @Tag("long")
-    @EnabledForJreRange(min = JRE.JAVA_21)
-    void pinsNoCarrierOfVirtualThreads(@TempDir Path directory) throws Exception {
-        Launcher.java("-Djdk.virtualThreadScheduler.parallelism=1", "-Djdk.virtualThreadScheduler.maxPoolSize=1")
-                .mainClass(VirtualThreads.class)
-                .run(directory)
-                .succeeded();
-    }
-
     /** Runs in a child JVM whose servers accept few connections. More peers than that come and go, each with a detached stream. */
     static final class FewConnections {
 
@@ -236,7 +208,7 @@ class MountedExecutorTest {
                 .succeeded();
     }
 
-    private Executor executor(String kind, int threads) throws ReflectiveOperationException {
+    private Executor executor(String kind, int threads) {
         return switch (kind) {
             case "fixed" -> own(Executors.newFixedThreadPool(threads));
             case "wrapped" -> Executors.unconfigurableExecutorService(own(Executors.newFixedThreadPool(threads)));
@@ -246,10 +218,7 @@ class MountedExecutorTest {
                 own(new ThreadPoolExecutor(
                         0, threads, 1, SECONDS, new SynchronousQueue<>(), new ThreadPoolExecutor.CallerRunsPolicy()));
             case "blocking" -> blockingAt(new Semaphore(threads));
-            case "virtual" ->
-                own((ExecutorService) Executors.class
-                        .getMethod("newVirtualThreadPerTaskExecutor")
-                        .invoke(null));
+            case "virtual" -> own(Executors.newVirtualThreadPerTaskExecutor());
             default -> throw new IllegalArgumentException(kind);
         };
     }

@@ -88,8 +88,6 @@ record Search(Family family, Path directory) {
                 "-Xmx512m",
                 "-XX:+UseSerialGC",
                 "-XX:-OmitStackTraceInFastThrow",
-                "-XX:+IgnoreUnrecognizedVMOptions",
-                "-XX:+CriticalJNINatives", // speeds up the instrumentation, on JDK 17 only
                 "-Dfuzz.family=" + family,
                 "-Dfuzz.target=" + ONLY_TARGET,
                 "-Dfuzz.findings=" + maxFindings,

@@ -106,7 +106,7 @@ final class Request {
             if (part instanceof HttpContent) {
                 return true;
             }
-            // The HttpClient of JDK 17 hangs if a response with a body takes the place of 100 Continue.
+            // A caller may run on any JDK. JDK 17's client hangs if a response with a body replaces 100 Continue.
             if (head.headers().get(HttpHeaderNames.USER_AGENT, "").startsWith("Java-http-client/")) {
                 inviteBody();
             } else if (HttpUtil.is100ContinueExpected(head)) {

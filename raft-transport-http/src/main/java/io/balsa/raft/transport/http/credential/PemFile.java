@@ -114,7 +114,7 @@ public final class PemFile {
         return List.copyOf(found);
     }
 
-    /** Some JDKs skip flawed blocks, such as indented ones. They must not fail a file that other Java programs can use. */
+    /** The JDK skips some flawed blocks, such as a truncated last one. They must not fail a file that other Java programs can use. */
     private boolean jdkFindsCertificates() {
         try {
             return !CertificateFactory.getInstance("X.509")

@@ -18,11 +18,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Serves streams in the application's server without taking its last thread (ADR 150). Thread-safe.
  *
- * <p>One of the transport's own threads reads each stream. The JDK's server reads a request body while it holds a monitor, so before
- * JDK 24 a virtual thread would pin its carrier for as long as the stream lasts.
- *
- * <p>The application's thread waits for the stream to end, because a filter may close the exchange once the handler returns. If the
- * executor cannot run another task meanwhile, the thread returns anyway, and the reader closes the exchange later.
+ * <p>One of the transport's own threads reads each stream. The application's thread waits for the stream to end, because a filter may close
+ * the exchange once the handler returns. If the executor cannot run another task meanwhile, the thread returns anyway, and the reader
+ * closes the exchange later.
  */
 public final class MountedStreamHandler implements HttpHandler {
 

@@ -1,11 +1,7 @@
 package io.balsa.raft.transport.http.outbound;
 
-import static io.balsa.raft.transport.http.support.TransportLog.LOG;
-
 import io.balsa.raft.transport.http.support.JdkThreads;
 import java.io.IOException;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -127,24 +123,7 @@ final class PeerClient {
     private void stopIfUnused() {
         if (retired && requests.isEmpty()) {
             closed = true;
-            shutdownNow();
-            selectors.forEach(Thread::interrupt); // the only way to stop an HttpClient on JDK 17
-        }
-    }
-
-    /**
-     * Calls {@code HttpClient.shutdownNow}, added in JDK 21. {@code HttpClient.close} would wait for the streams, which
-     * never end.
-     */
-    private void shutdownNow() {
-        try {
-            MethodHandles.publicLookup()
-                    .findVirtual(HttpClient.class, "shutdownNow", MethodType.methodType(void.class))
-                    .invokeExact(client);
-        } catch (NoSuchMethodException | IllegalAccessException e) {
-            // an older JDK
-        } catch (Throwable e) {
-            LOG.warn("The HTTP client did not shut down; its thread ends when the client is garbage-collected", e);
+            client.shutdownNow(); // close() would wait for the streams, which never end
         }
     }
 }

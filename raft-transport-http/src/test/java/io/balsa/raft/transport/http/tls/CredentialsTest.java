@@ -14,7 +14,6 @@ import io.balsa.raft.transport.http.Server;
 import io.balsa.raft.transport.http.TestAuthority;
 import io.balsa.raft.transport.http.Tls;
 import io.balsa.raft.transport.http.credential.PemFile;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -23,7 +22,6 @@ import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.cert.CertificateFactory;
 import java.security.interfaces.ECPrivateKey;
 import java.time.Duration;
 import java.util.Arrays;
@@ -274,30 +272,25 @@ class CredentialsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"MIIB", "...\n-----END CERTIFICATE-----", "paste it here\n-----END CERTIFICATE-----"})
-    @DisplayName("may have a flawed block that the JDK skips, unless they are reloaded")
-    void mayHaveIndentedFlaws(String rest) throws IOException {
+    @DisplayName("are refused if they begin with a flawed block, even an indented one")
+    void mustHaveNoIndentedFlaws(String rest) throws IOException {
         String flawed = ("-----BEGIN CERTIFICATE-----\n" + rest).indent(2);
-        Path file = Files.writeString(
-                directory.resolve("flawed"), flawed + Files.readString(issued.certificateFile()) + flawed);
+        Path file = Files.writeString(directory.resolve("flawed"), flawed + Files.readString(issued.certificateFile()));
         byte[] bytes = Files.readAllBytes(file);
 
-        if (jdkReads(bytes)) {
-            assertThat(new PemFile(file, bytes).certificates()).containsExactly(issued.certificate());
-        } else {
-            assertThatThrownBy(() -> new PemFile(file, bytes).certificates())
-                    .hasMessageContainingAll(file.toString(), "malformed");
-        }
+        assertThatThrownBy(() -> new PemFile(file, bytes).certificates())
+                .hasMessageContainingAll(file.toString(), "malformed");
     }
 
-    /** JDK 17 skips an indented block, but JDK 25 parses it. */
-    private static boolean jdkReads(byte[] bytes) {
-        try {
-            return !CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(bytes))
-                    .isEmpty();
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
+    @Test
+    @DisplayName("may end in a truncated block, which the JDK skips, unless they are reloaded")
+    void mayEndInATruncatedBlock() throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("truncated"),
+                Files.readString(issued.certificateFile()) + "-----BEGIN CERTIFICATE-----\nMIIB");
+
+        assertThat(new PemFile(file, Files.readAllBytes(file)).certificates()).containsExactly(issued.certificate());
+        assertThatThrownBy(() -> PemFile.read(file)).hasMessageContaining("incomplete");
     }
 
     @Test
