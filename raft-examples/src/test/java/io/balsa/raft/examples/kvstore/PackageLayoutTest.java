@@ -45,6 +45,8 @@ final class PackageLayoutTest {
                         entry("node", List.of("support", "measure", "load", "service")),
                         entry("cluster", List.of("support", "measure", "load", "report", "service", "node")),
                         entry("index", List.of("support", "report")),
+                        entry("watch", List.of("support", "report")),
+                        entry("edge", List.of("support", "measure", "report")),
                         entry("page", List.of("report")),
                         entry("round", List.of("support", "measure"))));
     }
