@@ -11,12 +11,15 @@ import picocli.CommandLine.Mixin;
 public final class ClientOptions {
 
     @Mixin
-    private final ClusterOptions options = new ClusterOptions();
+    private final ClusterOptions options = ClusterOptions.withLastingClients();
 
     /** Creates the options, which picocli sets when it parses the command line. */
     public ClientOptions() {}
 
-    /** Returns a client with the given servers, timeout, group and credentials. Invalid options are a usage error. */
+    /**
+     * Returns a client with the given servers, timeout, group and credentials. Invalid options are a usage error. The client stays open
+     * after the command; closing its {@link AdminClient#http() connections} lets the JVM exit sooner.
+     */
     public AdminClient client() {
         return options.client();
     }

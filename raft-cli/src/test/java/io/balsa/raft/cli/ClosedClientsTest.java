@@ -2,8 +2,14 @@ package io.balsa.raft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
+import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.remote.admin.ClusterHttpClient;
 import java.lang.ref.Reference;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +33,7 @@ final class ClosedClientsTest {
     static final class Connect implements Runnable {
 
         @Mixin
-        private final ClientOptions options = new ClientOptions();
+        private final ClusterOptions options = new ClusterOptions();
 
         final List<Thread> selectors = new ArrayList<>();
 
@@ -47,8 +53,49 @@ final class ClosedClientsTest {
         }
     }
 
+    /** A command of a program's own, which keeps its client, as a shell or a background task does. */
+    @Command(name = "keep")
+    static final class Keep implements Runnable {
+
+        @Mixin
+        private final ClientOptions options = new ClientOptions();
+
+        final List<AdminClient> clients = new ArrayList<>();
+
+        @Override
+        public void run() {
+            clients.add(options.client());
+        }
+    }
+
     @Test
-    @DisplayName("so does the thread of its HTTP client, which would delay the JVM's exit")
+    @DisplayName("a client from ClientOptions still works")
+    void keepsTheProgramsClient() throws Exception {
+        InetSocketAddress loopback = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
+        HttpServer server = HttpServer.create(loopback, 0, "/", exchange -> {
+            exchange.getResponseHeaders().set("Content-Type", "application/json");
+            exchange.sendResponseHeaders(204, -1);
+            exchange.close();
+        });
+        server.start();
+        try {
+            Keep command = new Keep();
+            CommandLine line = MainCommand.complete(new CommandLine(new Program()).addSubcommand(command));
+            URI address = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+
+            assertThat(line.execute("keep", "--cluster", address.toString(), "--timeout", "1m"))
+                    .isZero();
+
+            try (ClusterHttpClient http = command.clients.getFirst().http()) {
+                assertThat(http.sendTo(address, "GET", "/").status()).isEqualTo(204);
+            }
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    @DisplayName("so does the thread of an operator command's HTTP client, which would delay the JVM's exit")
     void endsTheSelector() throws Exception {
         Connect command = new Connect();
         CommandLine line = MainCommand.complete(new CommandLine(new Program()).addSubcommand(command));

@@ -53,6 +53,7 @@ public final class ClusterOptions {
 
     private final Map<Route, AdminClient> clients = new ConcurrentHashMap<>();
     private final Waits waits = new Waits();
+    private boolean closesClients = true;
 
     @Mixin
     private final CredentialOptions credentials = new CredentialOptions();
@@ -60,6 +61,13 @@ public final class ClusterOptions {
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
+
+    /** Options whose clients stay open after the command, because another program owns them. */
+    public static ClusterOptions withLastingClients() {
+        ClusterOptions options = new ClusterOptions();
+        options.closesClients = false;
+        return options;
+    }
 
     public List<URI> servers() {
         try {
@@ -158,9 +166,11 @@ public final class ClusterOptions {
                         .build());
     }
 
-    /** Closes the admin clients, whose threads would delay the JVM's exit (ADR 292). */
-    void closeClients() {
-        clients.values().forEach(client -> client.http().close());
+    /** Forgets the admin clients. Unless they are lasting, closes them, because their threads would delay the JVM's exit (ADR 292). */
+    void releaseClients() {
+        if (closesClients) {
+            clients.values().forEach(client -> client.http().close());
+        }
         clients.clear();
     }
 

@@ -39,7 +39,7 @@ public final class CommandLines {
                 .setExecutionExceptionHandler((failure, command, result) -> failed(failure, command));
     }
 
-    /** Runs the command. If it asks a cluster, reports what it waits for, and closes its clients afterwards. */
+    /** Runs the command. If it asks a cluster, reports what it waits for, and releases its clients afterwards. */
     private static int execute(ParseResult line) {
         CommandLine command =
                 line.asCommandLineList().get(line.asCommandLineList().size() - 1);
@@ -60,7 +60,7 @@ public final class CommandLines {
                     command);
         } finally {
             reporter.ifPresent(WaitReporter::close);
-            cluster.ifPresent(ClusterOptions::closeClients);
+            cluster.ifPresent(ClusterOptions::releaseClients);
         }
     }
 

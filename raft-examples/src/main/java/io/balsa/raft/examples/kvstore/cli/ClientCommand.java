@@ -5,9 +5,11 @@ import io.balsa.raft.cli.MainCommand;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.client.KvClient.UnknownOutcome;
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
+import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpAnswer;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -22,6 +24,8 @@ abstract class ClientCommand extends Subcommand {
 
     @Option(names = "--json", description = "Print a JSON object.")
     boolean asJson;
+
+    private @Nullable AdminClient admin;
 
     /** Base class of the commands that take one key. */
     abstract static class OfKey extends ClientCommand {
@@ -43,6 +47,20 @@ abstract class ClientCommand extends Subcommand {
         }
     }
 
+    /** Prints the result, and returns the exit code. */
+    abstract int run() throws CommandFailure;
+
+    @Override
+    public final Integer call() throws CommandFailure {
+        try {
+            return run();
+        } finally {
+            if (admin != null) {
+                admin.http().close(); // or its thread delays the JVM's exit
+            }
+        }
+    }
+
     final void oneOf(boolean first, boolean second, String message) {
         if (first == second) {
             throw usageError(message);
@@ -53,7 +71,8 @@ abstract class ClientCommand extends Subcommand {
         if (options.group() != 0) {
             throw usageError("the store has only group 0");
         }
-        return new KvClient(options.client(), unknownOutcome);
+        admin = options.client();
+        return new KvClient(admin, unknownOutcome);
     }
 
     /** Sends a read, or a write that must not be retried if its outcome is unknown. */

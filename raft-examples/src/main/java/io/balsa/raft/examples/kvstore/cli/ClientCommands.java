@@ -85,7 +85,7 @@ public final class ClientCommands {
         private final RetryOptions retry = new RetryOptions();
 
         @Override
-        public Integer call() throws CommandFailure {
+        int run() throws CommandFailure {
             oneOf(value != null, file != null, "a put needs VALUE or --file, and not both");
             String path = path(ttl == null ? "" : "?ttlMillis=" + ttl.toMillis());
             print(successOf(client(retry.unknownOutcome()).ask("PUT", path, value())), "");
@@ -112,7 +112,7 @@ public final class ClientCommands {
         private @Nullable Path file;
 
         @Override
-        public Integer call() throws CommandFailure {
+        int run() throws CommandFailure {
             Optional<byte[]> value = client(UnknownOutcome.FAIL).get(checkedKey());
             if (value.isEmpty()) {
                 throw noSuchKey();
@@ -154,7 +154,7 @@ public final class ClientCommands {
         private final RetryOptions retry = new RetryOptions();
 
         @Override
-        public Integer call() throws CommandFailure {
+        int run() throws CommandFailure {
             JsonNode answer = successOf(client(retry.unknownOutcome()).ask("DELETE", path(""), new byte[0]));
             print(answer, answer.path("existed").asBoolean(true) ? "deleted" : "was absent");
             return ExitCode.OK;
@@ -185,7 +185,7 @@ public final class ClientCommands {
         private boolean delete;
 
         @Override
-        public Integer call() throws CommandFailure {
+        int run() throws CommandFailure {
             oneOf(value != null, delete, "a cas needs VALUE or --delete, and not both");
             Map<String, @Nullable String> body = new LinkedHashMap<>();
             body.put("expect", expectation.expect);
@@ -220,7 +220,7 @@ public final class ClientCommands {
         private long by;
 
         @Override
-        public Integer call() throws CommandFailure {
+        int run() throws CommandFailure {
             byte[] body = JsonMapper.shared().writeValueAsBytes(Map.of("by", by));
             JsonNode answer = successOf(ask("POST", path("/increment"), body));
             print(answer, answer.path("value").asString());
@@ -233,7 +233,7 @@ public final class ClientCommands {
     public static final class Exists extends ClientCommand.OfKey {
 
         @Override
-        public Integer call() throws CommandFailure {
+        int run() throws CommandFailure {
             HttpAnswer answer = ask("GET", path("/ttl"), NOTHING);
             boolean exists = !KvClient.isAbsent(answer);
             if (exists) {
@@ -255,7 +255,7 @@ public final class ClientCommands {
         private boolean never;
 
         @Override
-        public Integer call() throws CommandFailure {
+        int run() throws CommandFailure {
             oneOf(ttl != null, never, "an expire needs DURATION or --never, and not both");
             Map<String, @Nullable Long> body =
                     Collections.singletonMap("ttlMillis", ttl == null ? null : ttl.toMillis());
@@ -274,7 +274,7 @@ public final class ClientCommands {
     public static final class Ttl extends ClientCommand.OfKey {
 
         @Override
-        public Integer call() throws CommandFailure {
+        int run() throws CommandFailure {
             HttpAnswer answer = ask("GET", path("/ttl"), NOTHING);
             if (KvClient.isAbsent(answer)) {
                 throw noSuchKey();
@@ -308,7 +308,7 @@ public final class ClientCommands {
     public static final class Keys extends Matching {
 
         @Override
-        public Integer call() throws CommandFailure {
+        int run() throws CommandFailure {
             JsonNode answer = successOf(ask("GET", "/keys" + query(), NOTHING));
             List<String> keys = new ArrayList<>();
             answer.path("keys").forEach(key -> keys.add(safe(key.asString())));
@@ -348,7 +348,7 @@ public final class ClientCommands {
         private @Nullable Integer limit;
 
         @Override
-        public Integer call() throws CommandFailure {
+        int run() throws CommandFailure {
             String next = after;
             do {
                 String more = (limit == null ? "" : "&limit=" + limit)
@@ -385,7 +385,7 @@ public final class ClientCommands {
         private Path file = Path.of("");
 
         @Override
-        public Integer call() throws CommandFailure {
+        int run() throws CommandFailure {
             JsonNode answer = successOf(ask("POST", "/batch", commands()));
             List<String> lines = new ArrayList<>();
             for (JsonNode result : answer.path("results")) {
@@ -411,7 +411,7 @@ public final class ClientCommands {
     public static final class Size extends ClientCommand {
 
         @Override
-        public Integer call() throws CommandFailure {
+        int run() throws CommandFailure {
             JsonNode answer = successOf(ask("GET", "/size", NOTHING));
             print(answer, answer.path("size").asString());
             return ExitCode.OK;
@@ -423,7 +423,7 @@ public final class ClientCommands {
     public static final class Stats extends ClientCommand {
 
         @Override
-        public Integer call() throws CommandFailure {
+        int run() throws CommandFailure {
             JsonNode answer = successOf(ask("GET", "/store", NOTHING));
             print(
                     answer,
@@ -442,7 +442,7 @@ public final class ClientCommands {
         private boolean yes;
 
         @Override
-        public Integer call() throws CommandFailure {
+        int run() throws CommandFailure {
             if (!yes) {
                 throw usageError("this removes every key; add --yes to confirm");
             }
