@@ -4,6 +4,8 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.message.PreVote;
+import io.balsa.raft.message.PreVoteReply;
 import java.util.List;
 import java.util.Optional;
 
@@ -78,6 +80,19 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
             core.candidacy().onFailed(List.of());
             onLost();
         }
+    }
+
+    /** Whether this server runs on a host, and the sender is a voter with the same term and log. */
+    boolean isHostedRival(PreVote request) {
+        return core.settings().options().hosted()
+                && request.term() == core.currentTerm()
+                && request.last().equals(log.last())
+                && log.membership().isVoter(request.from());
+    }
+
+    void refuse(PreVote request) {
+        core.send(new PreVoteReply(
+                core.currentTerm(), core.self(), request.from(), request.term(), /* granted= */ false));
     }
 
     /** "Each candidate will time out and start a new election" if votes are split (section 3.4). */

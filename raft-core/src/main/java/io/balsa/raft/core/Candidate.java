@@ -62,10 +62,15 @@ final class Candidate extends Campaigner {
         }
     }
 
+    /** The voters of a slow unanimous election time out before it ends. Their pre-votes must not start the next term (ADR 296). */
     @Override
     public void onPreVote(PreVote request) {
-        super.onPreVote(request);
         wait.onPreVote(request.from());
+        if (isUnanimous() && isHostedRival(request) && wait.isWorthwhile()) {
+            refuse(request);
+        } else {
+            super.onPreVote(request);
+        }
     }
 
     @Override

@@ -12,11 +12,21 @@ import java.util.Comparator;
  * The role that tests whether an election could be won, without changing any state: "a candidate only increments its
  * term if it first learns from a majority of the cluster that they would be willing to grant the candidate their votes"
  * (section 9.6).
+ *
+ * <p>On a host, a pre-candidate that needs every voter is <em>patient</em> (ADR 296). It keeps its grants when its timer expires, because
+ * late replies would rarely all fall into one ballot. It also refuses lower-ranked rivals, because any second candidate fails the election.
  */
 final class PreCandidate extends Campaigner {
 
+    private final long patientUntilNanos;
+
+    /** A server that already reports a missing voter is not patient, so that it campaigns only in its turns and lets its rivals try. */
     PreCandidate(RaftCore core) {
         super(core);
+        CoreOptions options = core.settings().options();
+        boolean patient =
+                options.hosted() && isUnanimous() && core.missingVoters().isEmpty();
+        patientUntilNanos = core.nowNanos() + (patient ? options.voteWaitNanos() : 0);
     }
 
     @Override
@@ -57,24 +67,34 @@ final class PreCandidate extends Campaigner {
      */
     @Override
     public void onPreVote(PreVote request) {
-        super.onPreVote(request);
-        if (core.settings().options().hosted()
-                && request.term() == core.currentTerm()
-                && request.last().equals(log.last())
-                && ranksBelow(request.from())) {
+        if (isHostedRival(request) && ranksBelow(request.from())) {
+            super.onPreVote(request);
             core.becomeFollower(null);
+        } else if (isHostedRival(request) && isPatient()) {
+            refuse(request);
+            requestVote(request.from()); // its replica may have been created after the last request
+        } else {
+            super.onPreVote(request);
         }
     }
 
     /** Ranks by priority, and then by store id. Store ids are random, so the winners are spread across the hosts. */
     private boolean ranksBelow(NodeId rival) {
         Membership membership = log.membership();
-        return membership.isVoter(rival)
-                && Comparator.comparingInt(membership::priorityOf)
-                                .thenComparingLong(membership::storeOf)
-                                .thenComparingLong(NodeId::value)
-                                .compare(core.self(), rival)
-                        < 0;
+        return Comparator.comparingInt(membership::priorityOf)
+                        .thenComparingLong(membership::storeOf)
+                        .thenComparingLong(NodeId::value)
+                        .compare(core.self(), rival)
+                < 0;
+    }
+
+    @Override
+    boolean extendsElection() {
+        return isPatient() && core.candidacy().mayCampaign();
+    }
+
+    private boolean isPatient() {
+        return core.nowNanos() - patientUntilNanos < 0;
     }
 
     @Override

@@ -49,7 +49,7 @@ final class VoteWait {
     }
 
     /** A refusal alone ends only the first election, because a voter whose log is under repair refuses in every term. */
-    private boolean isWorthwhile() {
+    boolean isWorthwhile() {
         return !hasRival
                 && (refusers.isEmpty() || core.candidacy().isProtracted())
                 && core.nowNanos() - startedNanos < core.settings().options().voteWaitNanos();

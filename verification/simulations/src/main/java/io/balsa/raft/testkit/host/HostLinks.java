@@ -23,7 +23,8 @@ final class HostLinks implements Fates {
 
     private final World world;
     private final Draws draws;
-    private final long latencyNanos;
+    private long minLatencyNanos = 20_000;
+    private long maxLatencyNanos;
     private final BitSet cut = new BitSet();
     private Hold hold = Hold.NONE;
     private double lossRate;
@@ -34,7 +35,13 @@ final class HostLinks implements Fates {
     HostLinks(World world, Draws draws) {
         this.world = world;
         this.draws = draws;
-        latencyNanos = draws.logUniform(200_000, 10_000_000);
+        maxLatencyNanos = draws.logUniform(200_000, 10_000_000);
+    }
+
+    /** Replaces the drawn latency of all links. */
+    void setLatency(long minNanos, long maxNanos) {
+        minLatencyNanos = minNanos;
+        maxLatencyNanos = maxNanos;
     }
 
     /** Drops all frames in one direction. */
@@ -80,7 +87,7 @@ final class HostLinks implements Fates {
         }
         return new Fate(
                 /* lost= */ false,
-                draws.chance(lateRate) ? lateDelayNanos() : draws.between(20_000, latencyNanos),
+                draws.chance(lateRate) ? lateDelayNanos() : draws.between(minLatencyNanos, maxLatencyNanos),
                 draws.chance(duplicationRate) ? lateDelayNanos() : -1);
     }
 
