@@ -83,12 +83,13 @@ final class ApplyCost {
 
     /**
      * Estimates what {@code applyAll} would take without any command. Only two calls of different sizes show that, so a call that is long
-     * enough to narrow the window asks for a larger one.
+     * enough to narrow the window asks for a larger one. Two calls share the window, which holds whole commands, so each may take as little
+     * as a third of its time.
      */
     private void addCall(int commands, long nanos, double windowNanos) {
         boolean differs =
                 lastCommands > 0 && 2 * Math.max(commands, lastCommands) >= 3 * Math.min(commands, lastCommands);
-        probeCommands = !differs && !isCallFull && 2.0 * nanos >= windowNanos ? 3 * commands : 0;
+        probeCommands = !differs && !isCallFull && 3.0 * nanos >= windowNanos ? 3 * commands : 0;
         if (differs) {
             float slope = (float) (nanos - lastNanos) / (commands - lastCommands);
             float fixedNanos = Math.max(0, Math.min(nanos - slope * commands, (nanos + lastNanos) / 2f));

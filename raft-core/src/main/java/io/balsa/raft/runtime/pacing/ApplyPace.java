@@ -157,15 +157,16 @@ public final class ApplyPace {
         return probesCommits() ? 1 : backlogEntries();
     }
 
+    /** A size probe counts only while commands wait. A follower that keeps up never ends its first probe, which is large. */
     private long backlogEntries() {
         long window = Math.max(FIRST_WINDOW, Math.min(Integer.MAX_VALUE, affordableWithCommits(0)));
-        return Math.max(2 * window, Math.max(sizeProbe.commands(), catchUpEntries()));
+        return Math.max(2 * window, isWindowFull() ? sizeProbe.commands() : catchUpEntries());
     }
 
     /** A follower's window holds back no command, so short transactions would only make it fall further behind. */
     private long catchUpEntries() {
         double commands = CATCH_UP_TARGETS * (double) targetNanos / (cost.commandNanos() + commits.commandNanos());
-        return isWindowFull() ? 0 : (long) Math.min(commands, CATCH_UP_GROWTH * commits.meanCommands());
+        return (long) Math.min(commands, CATCH_UP_GROWTH * commits.meanCommands());
     }
 
     /**
