@@ -52,7 +52,8 @@ final class HealthyRun {
         ORDER,
         /**
          * No election occurs that the workload did not ask for, unless clients have already waited for seconds. The machines are equal,
-         * so such an election does not help, and no second one follows.
+         * so such an election does not help, and no second one follows. A command that outlasts {@code silenceThreshold} may cause one
+         * more, because its leader cannot tell it from a command that hangs.
          */
         ELECTIONS,
         /** Some node is ready, except while a single call of the state machine outlasts {@code silenceThreshold}. */
@@ -131,6 +132,13 @@ final class HealthyRun {
 
     long slowestReadNanos() {
         return traffic.slowestCheapReadNanos();
+    }
+
+    long slowestRequestNanos() {
+        return cluster.requests.stream()
+                .mapToLong(request -> request.endedNanos - request.sentNanos)
+                .max()
+                .orElseThrow();
     }
 
     long hash() {
@@ -307,9 +315,22 @@ final class HealthyRun {
                 .toList();
         if (unprovoked.size() > askedElections()) {
             report(Rule.ELECTIONS, "terms began at " + unprovoked + " ns, before any client had waited for long");
-        } else if (termStartsNanos.size() > askedElections() + 1) {
+        } else if (termStartsNanos.size() > askedElections() + 1 + electionsAfterStalls()) {
             report(Rule.ELECTIONS, "the leadership kept moving, at " + termStartsNanos + " ns");
         }
+    }
+
+    /** Counts the commands that outlast {@code silenceThreshold} by their own cost, and then see exactly one new term. */
+    private long electionsAfterStalls() {
+        long silenceNanos = cluster.config.silenceThreshold().toNanos();
+        return cluster.requests.stream()
+                .filter(request -> request.group == MAIN_GROUP && request.costNanos > silenceNanos)
+                .map(request -> termStartsNanos.stream()
+                        .filter(nanos -> nanos >= request.sentNanos + silenceNanos && nanos <= request.endedNanos)
+                        .toList())
+                .filter(terms -> terms.size() == 1)
+                .distinct()
+                .count();
     }
 
     private static String against(long nanos, long plainNanos) {

@@ -6,9 +6,13 @@ import io.balsa.raft.remote.healthy.HealthyRun.Rule;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Without faults, a cluster serves random workloads about as well as a plain queue. {@code scripts/soak healthy} tries fresh seeds. */
 class HealthyWorkloadsTest {
@@ -45,14 +49,28 @@ class HealthyWorkloadsTest {
                 .isEmpty();
     }
 
-    /** These two workloads break a rule under most other timings: the first has a second election, and the second a late command. */
+    /**
+     * A slow leader's successor that inherits its queue, batches whose fixed cost leaves a window of two commands, and a slow leader whose
+     * successor meets a command of over five seconds.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {920000868, 1200000476, 1400000020})
+    @Tag("long")
+    void workloadsThatDependedOnTheirTimingPassUnderSeveral(long seed) {
+        assertThat(timings(seed)).allSatisfy(run -> assertThat(run.run(RULES)).isEmpty());
+    }
+
+    /**
+     * Seven remote clients keep a database with uneven commits busy. A refused command loses its place (ADR 125), and each pass through
+     * the queue takes about four seconds, so this workload breaks {@link Rule#LATENCY} under most timings.
+     */
     @Test
     @Tag("long")
-    void unevenCommitsWithACostlierLeaderPassUnderOneTiming() {
-        assertThat(new HealthyRun(Workload.of(920000868), /* timing= */ 1).run(RULES))
-                .isEmpty();
-        assertThat(new HealthyRun(Workload.of(920000944), /* timing= */ 10).run(RULES))
-                .isEmpty();
+    void refusedRemoteCommandsEndWithinHalfOfTheirTimeout() {
+        assertThat(timings(920000944)).allSatisfy(run -> {
+            assertThat(run.run(EnumSet.complementOf(EnumSet.of(Rule.LATENCY)))).isEmpty();
+            assertThat(run.slowestRequestNanos()).isLessThan(Traffic.REMOTE_TIMEOUT_NANOS / 2);
+        });
     }
 
     /**
@@ -80,6 +98,10 @@ class HealthyWorkloadsTest {
 
         assertThat(violations(LongStream.range(from, from + Long.getLong("healthy.seeds", 200))))
                 .isEmpty();
+    }
+
+    private static Stream<HealthyRun> timings(long seed) {
+        return IntStream.range(0, 3).mapToObj(timing -> new HealthyRun(Workload.of(seed), timing));
     }
 
     private static List<String> violations(LongStream seeds) {
