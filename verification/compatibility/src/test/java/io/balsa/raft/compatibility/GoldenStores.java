@@ -89,9 +89,11 @@ record GoldenStores(Path directory) {
                 describe("group " + group, replica, lines);
             }
         }
-        if (Files.exists(stores.resolve(SampleStores.TABLES))) {
-            try (StoreInspection node = StoreInspection.of(stores.resolve(SampleStores.TABLES))) {
-                describe(SampleStores.TABLES, node, lines);
+        for (String name : List.of(SampleStores.TABLES, SampleStores.SKIPS, SampleStores.DELETES)) {
+            if (Files.exists(stores.resolve(name))) {
+                try (StoreInspection node = StoreInspection.of(stores.resolve(name))) {
+                    describe(name, node, lines);
+                }
             }
         }
         return lines;
@@ -114,7 +116,7 @@ record GoldenStores(Path directory) {
                     lines.add(name + " section " + section.id() + " "
                             + HexFormat.of().formatHex(section.bytes()));
                 }
-                if (name.equals(SampleStores.TABLES)) {
+                if (name.equals(SampleStores.TABLES) || name.equals(SampleStores.SKIPS)) {
                     lines.add(name + " state "
                             + HexFormat.of().formatHex(opened.state().readAllBytes()));
                 }

@@ -37,10 +37,13 @@ class GoldenStoresIT {
 
         Path rolledBack = resume(golden, Start.RESUMED, "rolled-back", CURRENT, release);
 
-        assertThat(GoldenStores.describe(rolledBack))
-                .filteredOn(line -> line.endsWith(" is sound"))
-                .hasSize(2 + SampleStores.GROUPS.size())
+        assertThat(soundStores(GoldenStores.describe(rolledBack)))
+                .isEqualTo(soundStores(Files.readAllLines(golden.stored())))
                 .contains(SampleStores.TABLES + " is sound");
+    }
+
+    private static List<String> soundStores(List<String> description) {
+        return description.stream().filter(line -> line.endsWith(" is sound")).toList();
     }
 
     private void record(Build release, GoldenStores golden) throws IOException {

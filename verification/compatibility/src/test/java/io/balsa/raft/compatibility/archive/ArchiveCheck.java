@@ -85,7 +85,7 @@ final class ArchiveCheck {
         for (int group : kind.groups()) {
             assertThat(cluster.node(id, group).snapshots().latest().isPresent())
                     .as("the new member of group %d got a snapshot in place of the old entries", group)
-                    .isEqualTo(kind.isBackup() || kind == ArchiveKind.WITNESS);
+                    .isEqualTo(kind.lacksFirstEntries());
             try {
                 cluster.onLeader(group, leader -> leader.transferLeadership(id));
             } catch (CompletionException e) {

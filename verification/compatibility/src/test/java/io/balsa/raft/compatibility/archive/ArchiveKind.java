@@ -24,7 +24,9 @@ enum ArchiveKind {
     DEADLINES(1, 3),
     /** A backup of all groups of {@link #DEADLINES}. */
     BACKUP(1, 3),
-    FAILURES(1, 3);
+    FAILURES(1, 3),
+    /** A node that was restored before its first command, so that its log holds every request for a token. */
+    RESTORED_NODE(1, 0);
 
     private final int servers;
     private final int hostedGroups;
@@ -60,6 +62,11 @@ enum ArchiveKind {
         return this == KVSTORE_EXPORT || this == BACKUP;
     }
 
+    /** Whether the leader's log lacks its first entries, so that a new member needs a snapshot. */
+    boolean lacksFirstEntries() {
+        return isBackup() || this == RESTORED_NODE || this == WITNESS;
+    }
+
     Application application(int group, Path database) {
         return switch (this) {
             case KVSTORE, KVSTORE_EXPORT -> new Kvstore();
@@ -68,6 +75,7 @@ enum ArchiveKind {
             case ROCKSDB_NODE -> new RocksValues(database, RocksValues.Option.PREFIX_FILTER);
             case LARGE_RESULTS -> new LargeResults();
             case STORED_KEYS -> new StoredKeys();
+            case RESTORED_NODE -> new Leases();
             case HOST ->
                 switch (group) {
                     case 0 -> new JsonValues();

@@ -45,6 +45,9 @@ public final class ArchiveWriter {
     /** Leaves a round behind a clean stop, one before the snapshot and one after it. */
     private void write(ArchiveKind kind) throws IOException, ReflectiveOperationException {
         Path directory = Files.createDirectories(root.resolve(kind.fileName()));
+        if (kind == ArchiveKind.RESTORED_NODE) {
+            restoreNewCluster(kind, directory);
+        }
         int latest =
                 Levels.class.getField("LATEST_LIBRARY").getInt(null); // the compiler would inline this build's constant
         try (ArchiveCluster cluster = ArchiveCluster.start(kind, directory)) {
@@ -55,7 +58,9 @@ public final class ArchiveWriter {
         ArchiveCluster cluster = ArchiveCluster.start(kind, directory);
         Workload workload = new Workload(cluster, directory);
         workload.sendRound();
-        takeSnapshots(cluster);
+        if (kind != ArchiveKind.RESTORED_NODE) {
+            takeSnapshots(cluster);
+        }
         if (kind == ArchiveKind.SQLITE_NODE) {
             cluster.onLeader(0, leader -> leader.features().activate(new Levels(latest, 2)));
         }
@@ -100,11 +105,29 @@ public final class ArchiveWriter {
                 .listen("127.0.0.1:0")
                 .admin()
                 .start()) {
-            int exitCode = BalsaMain.commandLine()
-                    .execute("backup", backup.toString(), "--all-groups", "--cluster=" + endpoint.uri());
-            if (exitCode != 0) {
-                throw new AssertionError("balsa backup exited with " + exitCode);
-            }
+            balsa("backup", backup.toString(), "--all-groups", "--cluster=" + endpoint.uri());
+        }
+    }
+
+    private void restoreNewCluster(ArchiveKind kind, Path directory) {
+        Path lost = root.resolve("lost");
+        Path backup = lost.resolve(Archive.BACKUP);
+        try (ArchiveCluster cluster = ArchiveCluster.start(kind, lost)) {
+            long index = cluster.onLeader(0, RaftNode::readIndex);
+            cluster.onLeader(0, leader -> leader.snapshots().backup(index, backup));
+        }
+        balsa(
+                "restore",
+                backup.toString(),
+                "--id=1",
+                "--data=" + ArchiveCluster.storeOf(directory, 1),
+                "--address=" + ArchiveCluster.addressOf(1));
+    }
+
+    private static void balsa(String... arguments) {
+        int exitCode = BalsaMain.commandLine().execute(arguments);
+        if (exitCode != 0) {
+            throw new AssertionError("balsa " + arguments[0] + " exited with " + exitCode);
         }
     }
 

@@ -28,8 +28,19 @@ class ArchivesTest {
 
     static List<Archive> others() throws IOException {
         return Archive.all().stream()
-                .filter(archive -> !sample().contains(archive))
+                .filter(archive -> !sample().contains(archive) && !isRepeated(archive))
                 .toList();
+    }
+
+    static List<Archive> repeated() throws IOException {
+        return Archive.all().stream().filter(ArchivesTest::isRepeated).toList();
+    }
+
+    /** At level 7, only these two kinds add to what release 8's archives show: tokens after a restore, and undone writes in the hashes. */
+    private static boolean isRepeated(Archive archive) {
+        return archive.release().endsWith("02dc4cd3")
+                && archive.kind() != ArchiveKind.RESTORED_NODE
+                && archive.kind() != ArchiveKind.FAILURES;
     }
 
     @ParameterizedTest(name = "{0}")
@@ -43,8 +54,16 @@ class ArchivesTest {
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @MethodSource("others")
-    @DisplayName("does so for all other archives")
+    @DisplayName("does so for the other archives")
     void doesSoForTheOthers(Archive archive) throws IOException {
+        givesTheReleasesAnswers(archive);
+    }
+
+    @Tag("soak")
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("repeated")
+    @DisplayName("does so for those that repeat an earlier release's at a later level")
+    void doesSoForTheRepeated(Archive archive) throws IOException {
         givesTheReleasesAnswers(archive);
     }
 }

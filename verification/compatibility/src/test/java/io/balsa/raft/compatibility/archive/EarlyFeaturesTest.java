@@ -47,7 +47,7 @@ class EarlyFeaturesTest {
             case UNDONE_COMMANDS, TABLE_KEYS -> archive("a9370fdb/failures");
             case EMPTY_REFERENCES -> archive("b1935d97/memory-node");
             case COMPARED_WRITES -> Optional.empty(); // it changes only hashes, which WriteComparisonTest pins
-            case SKIPPED_TOKENS -> Optional.empty(); // no archive has a token from after a fork; see RestoredTokensTest
+            case SKIPPED_TOKENS -> Optional.empty(); // RestoredTokensTest pins the tokens at level 6
             case EXACT_VALUES -> Optional.empty(); // ExactValuesOnNodesTest pins the outcomes at level 6
             case LOGGED_SKIPS -> Optional.empty(); // no archive is opened with a skip; see FailedCommandsTest
             // These decide what a leader may append, what a frame must carry, or the form of a new snapshot.

@@ -31,7 +31,8 @@ import java.util.concurrent.CompletionException;
 /**
  * A node and a host whose data has what the fifth release added: commit records, snapshot trees, failed commands, hash epochs
  * with seals, and term starts. The node has a tree, and the host has a group of each {@link Database} and one with a tree.
- * From the seventh release on, a second node has {@link SampleTables}.
+ * From the seventh release on, a second node has {@link SampleTables}. From library level 7 on, two more have
+ * {@link SampleSkips} and {@link SampleDeletes}.
  *
  * <p>The golden files hold what {@link #create} wrote and what {@link #resume} made of it, so neither may change its commands.
  */
@@ -45,6 +46,12 @@ public final class SampleStores {
 
     /** The store of the node with tables. */
     public static final String TABLES = "tables";
+
+    /** The store of the node with skipped commands, which also has tables. */
+    public static final String SKIPS = "skips";
+
+    /** The store of the node that deletes rows in RocksDB. */
+    public static final String DELETES = "deletes";
 
     /** The directory of the databases, which the groups can rebuild from the stores. */
     public static final String DATABASES = "databases";
@@ -108,6 +115,8 @@ public final class SampleStores {
             writeRound(name, replica);
         });
         SampleTables.create(directory.resolve(TABLES));
+        SampleSkips.create(directory.resolve(SKIPS));
+        runDeletes();
     }
 
     /**
@@ -133,6 +142,15 @@ public final class SampleStores {
         if (Files.exists(directory.resolve(TABLES))) {
             SampleTables.resume(directory.resolve(TABLES));
         }
+        if (Files.exists(directory.resolve(SKIPS))) {
+            SampleSkips.resume(directory.resolve(SKIPS));
+            runDeletes();
+        }
+    }
+
+    private void runDeletes() throws IOException {
+        SampleDeletes.run(
+                directory.resolve(DELETES), directory.resolve(DATABASES).resolve(DELETES));
     }
 
     private void resume(String name, RaftNode replica) throws IOException {
@@ -248,6 +266,21 @@ public final class SampleStores {
             SqlServer.retry(node::readIndex);
             work.run(NODE, node);
         }
+    }
+
+    /** Starts a sole voter with the default configuration. */
+    static RaftNode start(Path store, StateMachine machine) throws IOException {
+        RaftNode node = RaftNode.builder()
+                .cluster(Server.CLUSTER)
+                .id(1)
+                .member(1, "one")
+                .storage(FileStorage.open(store))
+                .transport(new LocalNetwork(1).transport())
+                .stateMachine(machine)
+                .build();
+        node.start();
+        SqlServer.retry(node::readIndex);
+        return node;
     }
 
     private void runHost(RaftConfig config, Work work) throws IOException {

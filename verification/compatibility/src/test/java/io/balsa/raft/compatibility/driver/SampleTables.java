@@ -2,8 +2,6 @@ package io.balsa.raft.compatibility.driver;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.jackson.JacksonCodec;
-import io.balsa.raft.storage.file.FileStorage;
-import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.StateTable;
@@ -36,7 +34,7 @@ final class SampleTables extends TypedStateMachine<SampleTables.Order, Long, Str
 
     /** Leaves rows in a snapshot, and commands that add and replace rows in the log behind that snapshot. */
     static void create(Path store) throws IOException {
-        try (RaftNode node = start(store)) {
+        try (RaftNode node = SampleStores.start(store, new SampleTables())) {
             order(node, "zoë");
             order(node, "ann");
             node.snapshots().trigger().join();
@@ -47,24 +45,10 @@ final class SampleTables extends TypedStateMachine<SampleTables.Order, Long, Str
 
     /** Adds an order, and takes a snapshot of all rows. */
     static void resume(Path store) throws IOException {
-        try (RaftNode node = start(store)) {
+        try (RaftNode node = SampleStores.start(store, new SampleTables())) {
             order(node, "zoë");
             node.snapshots().trigger().join();
         }
-    }
-
-    private static RaftNode start(Path store) throws IOException {
-        RaftNode node = RaftNode.builder()
-                .cluster(Server.CLUSTER)
-                .id(1)
-                .member(1, "one")
-                .storage(FileStorage.open(store))
-                .transport(new LocalNetwork(1).transport())
-                .stateMachine(new SampleTables())
-                .build();
-        node.start();
-        SqlServer.retry(node::readIndex);
-        return node;
     }
 
     /** The amount depends on the customer's total, so a row that was restored wrongly also changes the new rows. */
