@@ -223,7 +223,7 @@ final class LogSnapshotCommand extends Subcommand {
         @Nullable
         String cluster;
 
-        @Parameters(paramLabel = "FILE", description = "The exported snapshot.")
+        @Parameters(paramLabel = "FILE", description = "The exported snapshot. 'restore' also takes an archive.")
         Path file = Path.of("");
 
         @Option(names = "--json", description = "Print JSON.")
