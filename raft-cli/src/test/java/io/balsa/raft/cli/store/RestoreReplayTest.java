@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -55,11 +56,16 @@ class RestoreReplayTest {
     @DisplayName("restores every write, or those up to an index, into private files, and changes nothing in the source")
     void restores() throws IOException {
         write("old", 3, "backup");
-        long last = write("old", 4);
+        List<Long> indexes = new ArrayList<>(); // the node's own entries can lie between them
+        run("old", node -> {
+            for (int i = 0; i < 4; i++) {
+                indexes.add(node.propose(new byte[1]).join().index());
+            }
+        });
         Map<Path, String> source = Directories.fingerprints(directory.resolve("old"));
 
         balsa("restore @backup --replay @old --data @all" + SELF).succeeded();
-        balsa("restore @backup --replay @old --to-index " + (last - 2) + " --data @part" + SELF)
+        balsa("restore @backup --replay @old --to-index " + indexes.get(1) + " --data @part" + SELF)
                 .succeeded();
 
         assertThat(OtherUsers.readableIn(directory.resolve("all"))).isEmpty();
