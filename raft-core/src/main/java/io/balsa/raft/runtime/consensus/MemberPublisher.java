@@ -33,6 +33,7 @@ public final class MemberPublisher {
             RaftRole ownRole,
             Optional<NodeId> leader,
             boolean committed,
+            boolean quiescent,
             long lastIndex,
             List<PeerProgress> followers,
             List<NodeId> awaitedForWitness,
@@ -62,7 +63,10 @@ public final class MemberPublisher {
         this.view = capture(core, List.of());
     }
 
-    /** Publishes if the view has changed or is too old, and returns whether it did. */
+    /**
+     * Publishes if the view has changed or is too old, and returns whether it did. Going quiescent counts as a change, because no later
+     * cycle would replace old progress.
+     */
     @SuppressWarnings("ReferenceEquality") // an unchanged membership is the same object, so identity is a cheap test
     boolean publish(RaftCore core) {
         if (missingVoters != core.missingVoters()) {
@@ -73,7 +77,8 @@ public final class MemberPublisher {
                 && last.ownListedStore == core.storeOf(self)
                 && last.ownRole == core.role()
                 && last.leader.equals(core.leader())
-                && last.committed == isCommitted(core);
+                && last.committed == isCommitted(core)
+                && last.quiescent == core.isQuiescent();
         if (same && clock.nanoTime() - last.nanos < intervalNanos) {
             return false;
         }
@@ -99,6 +104,7 @@ public final class MemberPublisher {
                 last.ownRole,
                 last.leader,
                 last.committed,
+                last.quiescent,
                 core.lastIndex(),
                 core.followers(),
                 core.awaitedForWitness(),
@@ -137,6 +143,7 @@ public final class MemberPublisher {
                 core.role(),
                 core.leader(),
                 isCommitted(core),
+                core.isQuiescent(),
                 core.lastIndex(),
                 core.followers(),
                 core.awaitedForWitness(),
