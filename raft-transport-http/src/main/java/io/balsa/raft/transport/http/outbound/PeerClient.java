@@ -29,10 +29,10 @@ final class PeerClient {
     /** Bounds the threads that a hanging name service can occupy. */
     private static final int MAX_REQUESTS = 1024;
 
-    private final HttpClient client;
     private final List<Thread> selectors;
     private final Executor threads;
     private final Set<CompletableFuture<?>> requests = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable HttpClient client; // null once it has stopped
     private volatile @Nullable LinkageError fatalError;
     private volatile boolean retired;
     private volatile boolean closed;
@@ -45,7 +45,11 @@ final class PeerClient {
     }
 
     HttpClient jdkClient() {
-        return client;
+        HttpClient running = client;
+        if (running == null) {
+            throw new RejectedExecutionException("the client is closed");
+        }
+        return running;
     }
 
     /** Starts a request; cancelling the result ends the exchange. Every failure is reported through the result. */
@@ -75,7 +79,7 @@ final class PeerClient {
 
     private void exchange(Supplier<HttpRequest> request, CompletableFuture<HttpResponse<Void>> response) {
         try {
-            response.complete(client.send(request.get(), BodyHandlers.discarding()));
+            response.complete(jdkClient().send(request.get(), BodyHandlers.discarding()));
         } catch (IOException e) {
             fail(response, Objects.requireNonNullElse(e.getCause(), e)); // send() wraps the original
         } catch (InterruptedException | RuntimeException | Error e) {
@@ -120,10 +124,16 @@ final class PeerClient {
         return closed;
     }
 
+    /**
+     * The JDK's cleaner keeps a client's connections for as long as the client is reachable, and a stream's connection leads back to this
+     * object. Keeping a stopped client would therefore keep the transport, its node and their class loader for good.
+     */
     private void stopIfUnused() {
-        if (retired && requests.isEmpty()) {
+        HttpClient running = client;
+        if (running != null && retired && requests.isEmpty()) {
             closed = true;
-            client.shutdownNow(); // close() would wait for the streams, which never end
+            client = null;
+            running.shutdownNow(); // close() would wait for the streams, which never end
         }
     }
 }
