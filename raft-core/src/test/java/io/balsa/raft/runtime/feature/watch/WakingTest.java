@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -283,6 +284,33 @@ class WakingTest {
 
         assertThat(nanosOf("get")).isBetween(90 * MILLISECOND, 101 * MILLISECOND);
         assertThat(nanosOf("contains")).isBetween(90 * MILLISECOND, 106 * MILLISECOND);
+    }
+
+    @Test
+    @DisplayName("that ends watches all the time leaves the sweep its rate, although they are renewed")
+    void renewalsSpareTheSweep() {
+        IntStream.range(0, 400).forEach(i -> assertThat(parked("get x" + i)).isNotDone());
+        Map<String, Watch<String>> busy = new LinkedHashMap<>();
+        IntStream.range(0, 20).forEach(i -> busy.put("prefix " + i + " a", parked("prefix " + i + " a")));
+        queryNanos = MILLISECOND / 20;
+
+        for (int write = 0; write < 52; write++) {
+            if (write == 12) {
+                evaluated.clear(); // the budgets have used up their credit, and a second follows
+            }
+            node.apply("put a " + (100 + write));
+            for (long end = node.nowNanos + 25 * MILLISECOND; node.nowNanos < end; node.nowNanos += MILLISECOND / 5) {
+                node.startSweep();
+                node.serveOnce();
+                busy.replaceAll((query, watch) -> watch.isDone() ? node.watch(query, watch.join()) : watch);
+            }
+        }
+        long sweepNanos = nanosOf("get");
+        node.apply("put a 1");
+        node.work();
+
+        assertThat(sweepNanos).isBetween(90 * MILLISECOND, 101 * MILLISECOND);
+        assertThat(busy.values()).allMatch(Watch::isDone);
     }
 
     @Test
