@@ -33,7 +33,6 @@ public final class MemberPublisher {
             RaftRole ownRole,
             Optional<NodeId> leader,
             boolean committed,
-            boolean quiescent,
             long lastIndex,
             List<PeerProgress> followers,
             List<NodeId> awaitedForWitness,
@@ -52,6 +51,7 @@ public final class MemberPublisher {
     private final NodeId self;
     private final Clock clock;
     private final long intervalNanos;
+    private boolean wasQuiescent; // used by the consensus agent only
     private volatile View view;
     private volatile List<NodeId> missingVoters = List.of();
 
@@ -78,10 +78,11 @@ public final class MemberPublisher {
                 && last.ownRole == core.role()
                 && last.leader.equals(core.leader())
                 && last.committed == isCommitted(core)
-                && last.quiescent == core.isQuiescent();
+                && wasQuiescent == core.isQuiescent();
         if (same && clock.nanoTime() - last.nanos < intervalNanos) {
             return false;
         }
+        wasQuiescent = core.isQuiescent();
         view = capture(
                 core, last.membership == core.membership() ? last.former : formerMembers(last, core.membership()));
         return true;
@@ -104,7 +105,6 @@ public final class MemberPublisher {
                 last.ownRole,
                 last.leader,
                 last.committed,
-                last.quiescent,
                 core.lastIndex(),
                 core.followers(),
                 core.awaitedForWitness(),
@@ -143,7 +143,6 @@ public final class MemberPublisher {
                 core.role(),
                 core.leader(),
                 isCommitted(core),
-                core.isQuiescent(),
                 core.lastIndex(),
                 core.followers(),
                 core.awaitedForWitness(),
