@@ -198,7 +198,7 @@ public final class ClusterRestore {
         return List.of(
                 "this makes a new " + (hosted ? "group" : "cluster")
                         + " of one voter: restore on no other server, or each will accept writes of its own",
-                "if the old one still has a quorum, discard what was restored, and let this server join it empty",
+                "if the old one still has a quorum and you do not mean to roll it back, discard what was restored, and let this server join it empty",
                 "its term is far higher, and follows this machine's clock: if it leads, a system that fences by term refuses the old one until you reset that system",
                 hosted
                         ? "otherwise start this host and the others, those without replicas of the restored groups; then run 'host spread'"
