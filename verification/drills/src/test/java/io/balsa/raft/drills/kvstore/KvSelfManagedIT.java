@@ -172,8 +172,8 @@ class KvSelfManagedIT {
      */
     private long followRecovery(String advice) throws IOException {
         Matcher steps = Pattern.compile(
-                        "\\(1\\) stop servers \\[4, 5].*\\(2\\) run '(force-membership .* --id (\\d) .*?)';"
-                                + " \\(3\\) start server \\2 as before; \\(4\\) empty the directories of \\[(\\d)] and start them")
+                        "\\(1\\) stop nodes \\[4, 5].*\\(2\\) run '(force-membership .* --id (\\d) .*?)';"
+                                + " \\(3\\) start node \\2 as before; \\(4\\) empty the directories of \\[(\\d)] and start them")
                 .matcher(advice);
         assertThat(steps.find()).as(advice).isTrue();
         long survivor = Long.parseLong(steps.group(2));
