@@ -46,6 +46,8 @@ public enum WitnessCounter implements Floor {
     FILLS_BESIDE_HUNG_DISKS("witnesses filled beside a hung disk", 40),
     /** In a scenario, a member returned from an earlier image of its disk. */
     ROLLBACKS("rollbacks in a group with a witness", 140),
+    /** In a scenario, the witness was to take a full replica's vote while another full replica was away. */
+    REPLACEMENTS_WHILE_ABSENT("replacements by a witness while a replica is away", 50),
     /** In a scenario, a group grew again from a forced membership. */
     RECOVERIES("forced recoveries", 50);
 

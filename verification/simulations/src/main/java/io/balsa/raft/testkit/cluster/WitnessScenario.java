@@ -27,11 +27,13 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Two full replicas and a witness go through the failures that need a precise setup: a takeover with commands that only the witness has,
- * a nearly full witness, rollbacks, and the loss of a quorum. After each, both full replicas must have every acknowledged command.
+ * a nearly full witness, rollbacks, the loss of a quorum, and a change of voters while a replica lags. After each, both full replicas must
+ * have every acknowledged command.
  */
 final class WitnessScenario {
 
     private static final int WITNESS = 3;
+    private static final int SPARE = 4;
     private static final int[] ALL = {1, 2, WITNESS};
     private static final List<Integer> VOTERS = List.of(1, 2, WITNESS);
     private static final int EPISODES = 3;
@@ -75,6 +77,8 @@ final class WitnessScenario {
         }
         if (draws.nextBoolean()) {
             recover(1 + draws.nextInt(2));
+        } else {
+            replaceWhileAbsent(1 + draws.nextInt(2));
         }
     }
 
@@ -254,6 +258,29 @@ final class WitnessScenario {
         write(3 - survivor);
         requireAcknowledged(3 - survivor);
         coverage.count(WitnessCounter.RECOVERIES);
+    }
+
+    /** The witness takes the vote of a third full replica. The change must wait for the replica that lacks what the witness skips (X1). */
+    private void replaceWhileAbsent(int absent) {
+        int present = 3 - absent;
+        script.start(script.newStore(SPARE, VOTERS), SupportedLevels.DEFAULT);
+        change(MembershipChange.begin().demote(NodeId.of(WITNESS)).addVoter(Plan.member(SPARE)), ALL);
+        script.kill(absent);
+        script.kill(WITNESS);
+        work(present, SPARE);
+        script.restart(WITNESS);
+
+        MembershipChange replacement =
+                MembershipChange.begin().promote(NodeId.of(WITNESS)).remove(NodeId.of(SPARE));
+        var _ = script.awaitLeader(present, SPARE).node().membership().ensure(replacement);
+        script.advance(draws.between(SECOND, 4 * SECOND));
+        script.restart(absent);
+        change(replacement, 1, 2, WITNESS, SPARE);
+        script.kill(SPARE);
+        script.kill(present);
+        require("L2", "a takeover", () -> write(absent));
+        requireAcknowledged(absent);
+        coverage.count(WitnessCounter.REPLACEMENTS_WHILE_ABSENT);
     }
 
     private boolean acceptsForcedMembership(int id) {

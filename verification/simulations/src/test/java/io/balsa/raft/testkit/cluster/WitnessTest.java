@@ -51,6 +51,7 @@ class WitnessTest {
                         WitnessCounter.DEMOTIONS_WHEN_NEARLY_FULL,
                         WitnessCounter.FILLS_BESIDE_HUNG_DISKS,
                         WitnessCounter.ROLLBACKS,
+                        WitnessCounter.REPLACEMENTS_WHILE_ABSENT,
                         WitnessCounter.RECOVERIES))
                 .allMatch(counter -> coverage.of(counter) > 0);
     }
