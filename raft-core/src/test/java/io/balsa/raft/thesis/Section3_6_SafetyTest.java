@@ -75,6 +75,19 @@ class Section3_6_SafetyTest {
     }
 
     @Test
+    @DisplayName("an acknowledgement from an earlier term does not count, because its entries may have been replaced")
+    void ignoresALateAcknowledgement() {
+        TestServer leader = Setup.cluster(5).log(1, 2).currentTerm(2).newlyElected(1);
+        acknowledge(leader, 3, 3);
+
+        leader.receive(new AppendEntriesAccepted(1, TWO, ONE, 3));
+        assertThat(leader.core().commitIndex()).isZero();
+
+        acknowledge(leader, 2, 3);
+        assertThat(leader.core().commitIndex()).isEqualTo(3);
+    }
+
+    @Test
     @DisplayName("an entry of the current term commits all before it (figure 3.7 (e))")
     void commitsEarlierTermsIndirectly() {
         TestServer leader = Setup.cluster(5).log(1, 2).currentTerm(3).newlyElected(1);
