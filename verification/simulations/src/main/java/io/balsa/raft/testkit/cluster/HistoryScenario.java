@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.draws.Draws;
@@ -14,9 +15,12 @@ import java.util.stream.Stream;
 
 /**
  * Connects nodes of two histories that have the same cluster name, node ids and addresses. The histories must not merge
- * (H1). Competing leaders during a bootstrap must not split the new cluster into two histories (H2).
+ * (H1). Competing leaders during a bootstrap must not split the new cluster into two histories, and a first entry that never commits must
+ * bind no node (H2).
  */
 final class HistoryScenario {
+
+    private static final int LEARNER = 4;
 
     private final ScriptedRun cluster;
     private final Draws draws;
@@ -49,6 +53,30 @@ final class HistoryScenario {
             throw new Violation("H1", "the refused node's data changed to " + journal);
         }
         coverage.count(Counter.FOREIGN_HISTORIES_REFUSED);
+        replaceFirstEntryOfLearner();
+    }
+
+    /** A first election needs every voter, so only a learner can hold a first entry that a later bootstrap replaces. */
+    private void replaceFirstEntryOfLearner() {
+        cluster.killAll();
+        List.of(1, 2, 3, LEARNER).forEach(this::startEmptyBesideLearner);
+        ScriptedRun.Instance leader = cluster.awaitLeader(1, 2, 3);
+        int first = leader.store().id();
+        List<Integer> others = Stream.of(1, 2, 3).filter(id -> id != first).toList();
+        others.forEach(cluster::kill);
+        var _ = leader.node().propose(new byte[] {'?'});
+        cluster.advance(200 * ScriptedRun.MILLISECOND);
+        cluster.killAll();
+        startEmptyBesideLearner(first);
+        others.forEach(cluster::restart);
+        cluster.restart(LEARNER);
+        cluster.write("anew", 1, 2, 3, LEARNER);
+    }
+
+    private void startEmptyBesideLearner(int id) {
+        ScriptedRun.Store empty = cluster.newStore(id, List.of(1, 2, 3));
+        Membership initial = Plan.members(/* voters= */ 3, /* learners= */ 1);
+        cluster.start(new ScriptedRun.Store(id, empty.disk(), initial), SupportedLevels.DEFAULT);
     }
 
     /**
