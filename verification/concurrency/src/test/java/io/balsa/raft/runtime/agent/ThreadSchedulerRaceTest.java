@@ -44,7 +44,7 @@ class ThreadSchedulerRaceTest {
 
     @Test
     void aLockInsideTheAgentDoesNotSwallowTheStop() {
-        withAgent(LockingAgent::new, (agent, handle) -> {});
+        withAgent(LockingAgent::new, (agent, handle) -> Race.waitFor(agent.idle));
     }
 
     private static <A extends TaskAgent> void withAgent(
@@ -64,7 +64,7 @@ class ThreadSchedulerRaceTest {
     }
 
     /** Signals that its thread is about to park, so that a race can begin there. */
-    private static final class IdlingAgent extends TaskAgent {
+    private static class IdlingAgent extends TaskAgent {
         final CountDownLatch idle = new CountDownLatch(1);
 
         @Override
@@ -75,12 +75,13 @@ class ThreadSchedulerRaceTest {
     }
 
     /** Uses up its thread's permit just before the thread parks, as waiting for a contended lock does. */
-    private static final class LockingAgent extends TaskAgent {
+    private static final class LockingAgent extends IdlingAgent {
         @Override
         public long nanosToDeadline() {
+            long nanos = super.nanosToDeadline();
             LockSupport.unpark(Thread.currentThread());
             LockSupport.park();
-            return Long.MAX_VALUE;
+            return nanos;
         }
     }
 }
