@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Applied;
+import io.balsa.raft.Command;
 import io.balsa.raft.CorruptStateException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
@@ -13,6 +14,7 @@ import io.balsa.raft.message.ChunkRequest;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.ReplacementRequest;
 import io.balsa.raft.message.SnapshotChunk;
+import io.balsa.raft.runtime.machine.ChangeScope;
 import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.transport.Frame;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stepped nodes whose databases report corruption. */
 final class RebuildTest {
@@ -120,6 +123,33 @@ final class RebuildTest {
         assertThat(add("10")).isCompletedWithValueMatching(applied -> new String(applied.result(), UTF_8).equals("17"));
 
         assertAllHold(17);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theWritesOfACommandThatMeetsTheCorruptionAreNotCompared(boolean hasSnapshot) {
+        LongStream.rangeClosed(1, 3).forEach(id -> databases.put(id, new ComparedDatabase()));
+        start(3);
+        long victim = cluster.follower();
+        if (hasSnapshot) {
+            assertThat(snapshot(victim)).isCompleted();
+        }
+        database(victim).corruptCall = "+10";
+
+        assertThat(add("10")).isCompleted();
+        addOnes(8);
+
+        assertThat(database(victim).calls).containsSubsequence("+10", hasSnapshot ? "restore" : "clear", "+10");
+        assertAllHold(23);
+    }
+
+    /** Notes a write before each command, as an adapter does for the keys that a command has written before it fails. */
+    private static final class ComparedDatabase extends SumDatabase {
+        @Override
+        public byte[] apply(Command command) {
+            ChangeScope.current().comparedWrites().put(1, command.data(), command.data().length, /* isNew= */ false);
+            return super.apply(command);
+        }
     }
 
     @Test
