@@ -175,7 +175,7 @@ public record Endpoint(Scheme scheme, String host, int port) {
             return DOTTED_QUAD.matcher(host).matches()
                     ? LEADING_ZEROS.matcher(host).replaceAll("")
                     : IDN.toASCII(host).toLowerCase(Locale.ROOT);
-        } catch (UnknownHostException | IllegalArgumentException e) {
+        } catch (UnknownHostException e) {
             return host; // no transport can dial it
         }
     }
@@ -207,7 +207,15 @@ public record Endpoint(Scheme scheme, String host, int port) {
         if (DOTTED_QUAD.matcher(host).matches()) {
             return isUriAuthority(host);
         }
-        return NAME.matcher(host).matches() && !host.contains("..");
+        return NAME.matcher(host).matches() && !host.contains("..") && hasAsciiForm(host);
+    }
+
+    private static boolean hasAsciiForm(String name) {
+        try {
+            return !IDN.toASCII(name).isEmpty();
+        } catch (RuntimeException e) { // a very long label gets no more specific exception
+            return false;
+        }
     }
 
     private static boolean isUriAuthority(String authority) {

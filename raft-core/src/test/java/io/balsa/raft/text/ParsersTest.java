@@ -222,6 +222,17 @@ class ParsersTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"a, 64", "ü, 64", "ü, 2000"})
+    void aNameWithTooLongALabelIsNoAddress(String letter, int count) {
+        String text = letter.repeat(count) + ".example:1";
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Endpoint.parse(text))
+                .withMessageEndingWith("is not a host name or IP address");
+        assertThat(Endpoint.canonical(text)).isEqualTo(text);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "0.0.0.0:1, true",
         "0:1, true",
