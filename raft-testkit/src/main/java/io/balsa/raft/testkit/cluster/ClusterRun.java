@@ -367,6 +367,7 @@ public final class ClusterRun {
         nemesis.end();
         operator.end();
         readers.ifPresent(Readers::endFaults);
+        rollout.onFaultsEnded();
     }
 
     /** Advances time in a run with only mild faults, during which commits may pause only briefly (L6). */

@@ -7,7 +7,9 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
+import io.balsa.raft.message.Message;
 import io.balsa.raft.testkit.coverage.PolicyCounter;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.util.HashMap;
@@ -27,6 +29,9 @@ final class LeaderTerm {
     /** A request of the policy that the core is stepping. */
     private record Request(MembershipChange change, Membership before, long index) {}
 
+    /** A follower's store, and the latest heartbeat round that had been sent when that store last replied. */
+    private record Store(long id, long roundAtLastReply) {}
+
     final ManagedProcess leader;
     final long number;
 
@@ -34,12 +39,14 @@ final class LeaderTerm {
     private final long electedNanos;
     private final Map<NodeId, Long> heardNanos = new HashMap<>();
     private final Map<NodeId, Long> rounds = new HashMap<>();
+    private final Map<NodeId, Store> stores = new HashMap<>();
     private final Map<Long, Long> operatorRequests = new TreeMap<>(); // the unanswered ones, with their start times
     private final Set<Long> overtaken =
             new TreeSet<>(); // the operator's requests that were unanswered when the policy appended a change
     final Fitness fitness = new Fitness();
     private Optional<Request> stepping = Optional.empty();
     private long listensSinceNanos;
+    private long sentRound;
     private final Map<NodeId, Long> silentBeforePauseNanos =
             new HashMap<>(); // empty unless the current cycle was paused
 
@@ -52,8 +59,16 @@ final class LeaderTerm {
         leader.decisions.subscribe();
     }
 
-    /** Records a heartbeat reply. A reply that arrives after the reply to a later heartbeat does not show that its sender is alive. */
+    /**
+     * Records a heartbeat reply. A reply that arrives after the reply to a later heartbeat does not show that its sender is alive. Nor does
+     * a reply from another store, unless the heartbeat was sent after the previous store's last reply had arrived.
+     */
     void onReply(HeartbeatReply reply) {
+        Store known = stores.get(reply.from());
+        if (known != null && known.id != reply.storeId() && reply.round() <= known.roundAtLastReply) {
+            return;
+        }
+        stores.put(reply.from(), new Store(reply.storeId(), sentRound));
         if (reply.round() > rounds.getOrDefault(reply.from(), -1L)) {
             rounds.put(reply.from(), reply.round());
             heardNanos.put(reply.from(), cluster.world.nowNanos());
@@ -76,7 +91,7 @@ final class LeaderTerm {
         silentBeforePauseNanos.clear();
     }
 
-    /** Called when the faults end. A pause that is still in progress ends early, so it may have been too short to count. */
+    /** Called when the faults end, or the node is closed. A pause that is still in progress ends early, so it may have been too short to count. */
     void onResumed() {
         listensSinceNanos = listensSinceNanos > cluster.world.nowNanos() ? electedNanos : listensSinceNanos;
     }
@@ -125,8 +140,13 @@ final class LeaderTerm {
         }
     }
 
-    /** Checks N8. If an operator's request ended just before the policy's change, this Ready has the notice that says so. */
+    /** Notes the heartbeats, and checks N8. If an operator's request ended just before the policy's change, this Ready has the notice that says so. */
     void onReady(Ready ready) {
+        for (Message message : ready.messages()) {
+            if (message instanceof Heartbeat heartbeat) {
+                sentRound = heartbeat.round();
+            }
+        }
         for (Notice notice : ready.notices()) {
             if (notice instanceof Notice.ChangeDone done) {
                 onAnswered(done.request());

@@ -71,6 +71,10 @@ final class SettlingPhase {
      */
     private void restartAll() {
         run.network().endFaults();
+        if (run.servers().stream().anyMatch(SimulatedServer::hasFailed)) {
+            run.advance(
+                    timeoutNanos); // the process of a failed node ends a little later, and only then can it start again
+        }
         supervisor.restartAll();
         run.advance(timeoutNanos + DialingTransport.MAX_REDIAL);
         while (run.servers().stream().anyMatch(SimulatedServer::isStalled)) {

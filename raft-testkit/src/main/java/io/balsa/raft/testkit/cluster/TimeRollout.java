@@ -19,6 +19,7 @@ final class TimeRollout {
 
     private final ClusterRun run;
     private final Draws draws;
+    private boolean isInstalled;
 
     TimeRollout(ClusterRun run) {
         this.run = run;
@@ -51,6 +52,7 @@ final class TimeRollout {
 
     /** Returns the servers that still have to restart. */
     private List<SimulatedServer> installUpgrade() {
+        isInstalled = true;
         run.servers().forEach(server -> server.install(SupportedLevels.DEFAULT));
         return run.servers().stream()
                 .filter(server -> server.isUp() && server.runningLevels().equals(OLD))
@@ -65,16 +67,27 @@ final class TimeRollout {
         });
     }
 
-    /** Completes the rollout in a cluster without faults. Returns false if the level is not active in time. */
-    boolean finish(long boundNanos) {
-        if (run.upgrade().isPresent()) {
-            return run.oracle().time().isActive(); // that rollout activates the latest library level too
+    /** Completes an upgrade that has begun. The upgraded servers ignore the old ones, so a mixed cluster may have no quorum. */
+    void onFaultsEnded() {
+        if (isInstalled) {
+            upgradeAll();
         }
+    }
+
+    private void upgradeAll() {
         ServerSupervisor supervisor = run.nemesis().supervisor();
         for (SimulatedServer server : installUpgrade()) {
             supervisor.stopIndefinitely(server);
             supervisor.restart(server);
         }
+    }
+
+    /** Completes the rollout in a cluster without faults. Returns false if the level is not active in time. */
+    boolean finish(long boundNanos) {
+        if (run.upgrade().isPresent()) {
+            return run.oracle().time().isActive(); // that rollout activates the latest library level too
+        }
+        upgradeAll();
         long end = run.world().nowNanos() + boundNanos;
         while (!run.oracle().time().isActive() && run.world().nowNanos() < end) {
             requestActivation();

@@ -41,6 +41,30 @@ class SelfManagedTest {
         assertThat(run(243).violation()).isEmpty();
     }
 
+    @Tag("long")
+    @Test
+    void anUpgradeThatBeginsJustBeforeTheFaultsEndIsCompleted() {
+        assertThat(run(920_900_000_079L).violation()).isEmpty();
+    }
+
+    @Tag("long")
+    @Test
+    void aNodeThatFailsJustBeforeTheFaultsEndIsRestartedWithTheOthers() {
+        assertThat(run(920_900_001_355L).violation()).isEmpty();
+    }
+
+    @Tag("long")
+    @Test
+    void aReplyThatMayComeFromALostStoreDoesNotEndASilence() {
+        assertThat(run(920_900_001_372L).violation()).isEmpty();
+    }
+
+    @Tag("long")
+    @Test
+    void closingALeaderCutsItsPauseShort() {
+        assertThat(run(920_900_001_642L).violation()).isEmpty();
+    }
+
     /** The mutants name this test, which stops at the first seed that fails. */
     @Test
     @Tag("soak")
