@@ -16,6 +16,7 @@ import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.message.Message;
+import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
@@ -62,6 +63,37 @@ final class BootstrapGuardTest {
 
         assertThat(ledEarly).isFalse();
         assertThat(node.status().isLeader()).isTrue();
+    }
+
+    @Test
+    void doesNotLeadByTheVoteOfAStoreThatHasSinceBeenReplaced() {
+        campaignWithTheVoteOfTwo();
+        long term = node.status().term();
+        voteAndReportEmpty(7);
+
+        receiveFromThree(8, new PreVote(0, THREE, ONE, LogPosition.ZERO));
+        node.reportEmpty(TWO);
+        boolean ledEarly = node.status().isLeader();
+        voteAndReportEmpty(8);
+
+        assertThat(ledEarly).isFalse();
+        assertThat(node.status().isLeader()).isTrue();
+        assertThat(node.status().term()).isEqualTo(term);
+    }
+
+    private void voteAndReportEmpty(long store) {
+        receiveFromThree(store, new RequestVoteReply(node.status().term(), THREE, ONE, true, store, 0));
+        receiveFromThree(
+                store,
+                new LevelReply(
+                        THREE, ONE, LevelProbe.nonceOf(node.node.identity().storeId())));
+    }
+
+    private void receiveFromThree(long store, Message message) {
+        node.transport.receive(
+                new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, store, 0, Readiness.READY),
+                message);
+        node.agents.runAll();
     }
 
     @Test
