@@ -207,14 +207,16 @@ public record Endpoint(Scheme scheme, String host, int port) {
         if (DOTTED_QUAD.matcher(host).matches()) {
             return isUriAuthority(host);
         }
-        return NAME.matcher(host).matches() && !host.contains("..") && hasAsciiForm(host);
+        return NAME.matcher(host).matches()
+                && !host.contains("..")
+                && !toAscii(host).isEmpty();
     }
 
-    private static boolean hasAsciiForm(String name) {
+    private static String toAscii(String name) {
         try {
-            return !IDN.toASCII(name).isEmpty();
+            return IDN.toASCII(name);
         } catch (RuntimeException e) { // a very long label gets no more specific exception
-            return false;
+            throw new IllegalArgumentException("'" + name + "' is not a host name: " + e.getMessage(), e);
         }
     }
 

@@ -222,13 +222,13 @@ class ParsersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a, 64", "ü, 64", "ü, 2000"})
-    void aNameWithTooLongALabelIsNoAddress(String letter, int count) {
+    @CsvSource({"a, 64, too long", "ü, 64, too long", "ü, 2000, too long", "ȡ, 1, unassigned code point"})
+    void aNameWithoutAnAsciiFormIsRefusedWithTheCause(String letter, int count, String cause) {
         String text = letter.repeat(count) + ".example:1";
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Endpoint.parse(text))
-                .withMessageEndingWith("is not a host name or IP address");
+                .withMessageContainingAll("is not a host name", cause);
         assertThat(Endpoint.canonical(text)).isEqualTo(text);
     }
 
