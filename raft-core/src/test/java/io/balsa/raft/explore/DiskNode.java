@@ -263,7 +263,7 @@ final class DiskNode {
                 !leads
                         && (core.seats().isUnconfirmed()
                                 || !rules.election().awaited().isEmpty());
-            case STOP_WAITING -> startsByMajority && !rules.election().awaited().isEmpty();
+            case STOP_WAITING -> startsByMajority && IDS.stream().anyMatch(rules.election()::holdsVoteOf);
             case HEARTBEAT -> leads;
             case PROPOSE -> leads && log.isEstablished();
             case RESTART, WIPE -> true;
@@ -319,7 +319,7 @@ final class DiskNode {
                     peers.forEach(peer -> gate.probe(peer, rules.seatProbes().nonce()));
                 }
             }
-            case STOP_WAITING -> rules.election().awaited().forEach(this::doWithout);
+            case STOP_WAITING -> doWithout(peers);
             case PROPOSE -> core.step(new Input.Proposed(1, List.of(new byte[] {1})));
             case RESTART, WIPE -> throw new AssertionError(action + " ends the process");
         }
@@ -334,12 +334,21 @@ final class DiskNode {
     }
 
     /** Wins by a majority, as an earlier release did, by inventing what is missing. A voter of an unknown store gets an empty seat. */
-    private void doWithout(NodeId voter) {
+    private void doWithout(List<NodeId> voters) {
+        for (NodeId voter : voters) {
+            Stamp empty = emptyStampOf(voter);
+            gate.deliver(new RequestVoteReply(core.currentTerm(), voter, self, true, empty.storeId(), 0), empty);
+        }
+        for (NodeId voter : voters) {
+            rules.judge(
+                    emptyStampOf(voter),
+                    new LevelReply(voter, self, rules.election().nonce()));
+        }
+    }
+
+    private Stamp emptyStampOf(NodeId voter) {
         long store = rules.election().stores().getOrDefault(voter, 0L);
-        Stamp empty =
-                new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, store, 0, Readiness.READY);
-        rules.judge(empty, new LevelReply(voter, self, rules.election().nonce()));
-        gate.deliver(new RequestVoteReply(core.currentTerm(), voter, self, true, store, 0), empty);
+        return new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, store, 0, Readiness.READY);
     }
 
     private void receive(Packet packet) {

@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Readiness;
 import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.identity.History;
 import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVote;
@@ -22,6 +22,7 @@ import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.MemoryStorage;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -41,7 +42,8 @@ final class BootstrapGuardTest {
         node.reportEmpty(THREE);
         boolean ledEarly = node.status().isLeader();
 
-        node.receive(new RequestVoteReply(node.status().term(), THREE, ONE, true));
+        voteAsThree(7);
+        reportBothEmpty(7);
 
         assertThat(ledEarly).isFalse();
         assertThat(node.status().isLeader()).isTrue();
@@ -49,17 +51,38 @@ final class BootstrapGuardTest {
 
     @Test
     void doesNotLeadByVotesThatMayBeMeantForItsLostStore() {
+        long lostStoresNonce;
+        MemoryStorage lostStore = new MemoryStorage();
+        lostStore.open(new NodeIdentity("test", ONE, 99), SteppedNode.voters(1, 2, 3));
+        lostStore.close();
+        try (SteppedNode lost = new SteppedNode(
+                SteppedNode.voters(1, 2, 3), SteppedNode.config().build(), lostStore)) {
+            lostStoresNonce = lost.startWaitingForPeers().elect().transport.lastNonce;
+        }
         campaignWithTheVoteOfTwo();
+        voteAsThree(0);
         node.reportEmpty(TWO);
-        node.receive(new RequestVoteReply(node.status().term(), THREE, ONE, true));
 
-        long lostStore = node.node.identity().storeId() + 1;
-        node.transport.receive(
-                new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 0, 0, Readiness.READY),
-                new LevelReply(THREE, ONE, LevelProbe.nonceOf(lostStore)));
-        node.agents.runAll();
+        receiveFromThree(0, new LevelReply(THREE, ONE, lostStoresNonce));
         boolean ledEarly = node.status().isLeader();
         node.reportEmpty(THREE);
+
+        assertThat(ledEarly).isFalse();
+        assertThat(node.status().isLeader()).isTrue();
+    }
+
+    /** Node 2 may have been wiped since its reply, and may have committed a first entry with the lost store of node 3. */
+    @Test
+    void asksEveryVoterAgainIfAnotherStoreVotes() {
+        campaignWithTheVoteOfTwo();
+        voteAsThree(7);
+        node.reportEmpty(TWO);
+
+        voteAsThree(8);
+        node.advance(Duration.ofMillis(300));
+        receiveFromThree(8, new LevelReply(THREE, ONE, node.transport.lastNonce));
+        boolean ledEarly = node.status().isLeader();
+        node.reportEmpty(TWO);
 
         assertThat(ledEarly).isFalse();
         assertThat(node.status().isLeader()).isTrue();
@@ -68,25 +91,27 @@ final class BootstrapGuardTest {
     @Test
     void doesNotLeadByTheVoteOfAStoreThatHasSinceBeenReplaced() {
         campaignWithTheVoteOfTwo();
-        long term = node.status().term();
-        voteAndReportEmpty(7);
+        voteAsThree(7);
+        receiveFromThree(7, new LevelReply(THREE, ONE, node.transport.lastNonce));
 
         receiveFromThree(8, new PreVote(0, THREE, ONE, LogPosition.ZERO));
         node.reportEmpty(TWO);
         boolean ledEarly = node.status().isLeader();
-        voteAndReportEmpty(8);
+        voteAsThree(8);
+        node.advance(Duration.ofMillis(300));
+        reportBothEmpty(8);
 
         assertThat(ledEarly).isFalse();
         assertThat(node.status().isLeader()).isTrue();
-        assertThat(node.status().term()).isEqualTo(term);
     }
 
-    private void voteAndReportEmpty(long store) {
+    private void voteAsThree(long store) {
         receiveFromThree(store, new RequestVoteReply(node.status().term(), THREE, ONE, true, store, 0));
-        receiveFromThree(
-                store,
-                new LevelReply(
-                        THREE, ONE, LevelProbe.nonceOf(node.node.identity().storeId())));
+    }
+
+    private void reportBothEmpty(long storeOfThree) {
+        node.reportEmpty(TWO);
+        receiveFromThree(storeOfThree, new LevelReply(THREE, ONE, node.transport.lastNonce));
     }
 
     private void receiveFromThree(long store, Message message) {
@@ -97,7 +122,7 @@ final class BootstrapGuardTest {
     }
 
     @Test
-    void startsAtLevel6IfTheVotesHaveNoStamps() {
+    void startsAtLevel6IfTheVotersRunRelease8() {
         assertThat(node.lead().node.levels()).contains(new Levels(6, 1));
     }
 

@@ -25,7 +25,6 @@ import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.identity.History;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVoteReply;
@@ -278,22 +277,22 @@ public final class SteppedNode implements AutoCloseable {
             }
         }
         for (NodeId voter : others) {
-            if (status().lastIndex() == 0) {
-                reportEmpty(voter);
-            }
             if (!status().isLeader()) {
                 receive(new RequestVoteReply(status().term(), voter, ONE, true));
             }
+        }
+        if (status().lastIndex() == 0) {
+            others.forEach(this::reportEmpty);
         }
         assertThat(status().isLeader()).isTrue();
         return this;
     }
 
-    /** Replies to the probe that an empty candidate sends to each voter. */
+    /** Replies to the probe that follows the last vote of a first election. Like the unstamped votes, the reply is that of release 8. */
     void reportEmpty(NodeId voter) {
         transport.receive(
-                new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 0, 0, Readiness.READY),
-                new LevelReply(voter, ONE, LevelProbe.nonceOf(node.identity().storeId())));
+                new Stamp(History.NONE, false, Levels.BASELINE, new SupportedLevels(6, 1, 1), 0, 0, Readiness.READY),
+                new LevelReply(voter, ONE, transport.lastNonce));
         agents.runAll();
     }
 
