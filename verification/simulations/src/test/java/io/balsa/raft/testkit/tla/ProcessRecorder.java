@@ -19,6 +19,7 @@ import io.balsa.raft.storage.LogPosition;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -214,13 +215,16 @@ final class ProcessRecorder {
             write("Propose", commands);
             expected = expected.with(new LogPosition(last + commands, now.term()), expected.commit());
         }
+        Set<List<Long>> servedLast = new LinkedHashSet<>(served);
         if (reconfigures) {
-            write("Reconfigure", run.describe(core.membership()), served);
+            Set<List<Long>> servedEarlier = new LinkedHashSet<>(served);
+            servedEarlier.removeIf(
+                    read -> read.get(1) > expected.commit()); // only the new quorum has committed its index
+            servedLast.removeAll(servedEarlier);
+            write("Reconfigure", run.describe(core.membership()), servedEarlier);
         }
         commit("Commit", now.commit());
-        if (!reconfigures) {
-            served.forEach(read -> run.add("serves", id, read));
-        }
+        servedLast.forEach(read -> run.add("serves", id, read));
     }
 
     private void recordWin(RaftCore core) {

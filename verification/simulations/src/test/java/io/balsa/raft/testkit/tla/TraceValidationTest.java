@@ -92,6 +92,12 @@ class TraceValidationTest {
 
     @Test
     @Tag("soak")
+    void aReadMayBeServedAtAnIndexThatOnlyTheNewMembershipCommits() throws Exception {
+        assertThat(validate(920_900_000_674L, 1)).containsKeys("Reconfigure", "serves");
+    }
+
+    @Test
+    @Tag("soak")
     void manyRunsAreAccepted() throws Exception {
         int seeds = Integer.getInteger("traces.seeds", MANY);
         List<String> kinds = Pattern.compile("name = \"(\\w+)\"")
