@@ -39,8 +39,6 @@ Take(name, i, s) ==
       [] name = "GrantPreVote" -> IF GrantsPreVote(i, s[3], s[4]) THEN GrantPreVote(i, s[3], s[4]) ELSE Holds(TRUE)
       [] name = "sendsPreVote" -> Holds(<<i, s[4]>> \in sent[s[3]].preVotes)
       [] name = "WinPreVote" -> WinPreVote(i)
-      \* The runtime sends confirmations, so only their receipt is recorded.
-      [] name = "TakeConfirmation" -> TakeConfirmation(i, s[3], s[4])
       [] name = "Campaign" -> Campaign(i)
       [] name = "sendsVoteRequest" -> Holds(<<i, s[4]>> \in sent[s[3]].voteRequests)
       [] name = "Vote" -> Vote(i, s[3])

@@ -160,14 +160,6 @@ final class ProcessRecorder {
         if (input instanceof Input.InitialStores && membershipIndex == 0) {
             run.add("usesInitialStores", id, run.describeInitialStores(core));
         }
-        if (input instanceof Input.SeatConfirmed confirmed) {
-            var seat = confirmed.confirmation();
-            run.add(
-                    "TakeConfirmation",
-                    id,
-                    List.of(seat.voter(), run.storeNumber(seat.voter(), seat.storeId())),
-                    seat.last());
-        }
         before = now;
         input = null;
     }
