@@ -3,6 +3,7 @@ package io.balsa.raft.remote.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -22,6 +23,7 @@ class SilentServerTest {
 
     private HttpServer stalled;
     private HttpServer working;
+    private volatile boolean requested;
 
     @BeforeEach
     void start() throws IOException {
@@ -37,9 +39,12 @@ class SilentServerTest {
 
     @Test
     void theTimeoutCoversTheBody() {
-        assertThatThrownBy(() -> client(300).sendTo(address(stalled), "GET", "/stats"))
-                .isInstanceOf(HttpCallException.class)
-                .hasMessageContaining("timed out");
+        Throwable failure;
+        do { // on a busy machine, the time can run out before the client has connected
+            failure = catchThrowable(() -> client(300).sendTo(address(stalled), "GET", "/stats"));
+        } while (!requested);
+
+        assertThat(failure).isInstanceOf(HttpCallException.class).hasMessageContaining("timed out");
     }
 
     @Test
@@ -68,9 +73,10 @@ class SilentServerTest {
     }
 
     /** Sends two bytes of a body of this length. */
-    private static HttpServer serve(int length) throws IOException {
+    private HttpServer serve(int length) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
+            requested = true;
             exchange.getResponseHeaders().set("Content-Type", "application/json");
             exchange.sendResponseHeaders(200, length);
             exchange.getResponseBody().write("{}".getBytes(UTF_8));
