@@ -304,7 +304,9 @@ final class LivenessPhase {
         for (int i = 0; i < STABLE_TIMEOUTS; i++) {
             run.world().in(reportDraws.nextLong(STABLE_TIMEOUTS * run.plan().electionTimeoutMaxNanos()), () -> {
                 run.network().reportGone(misled.number(), leader.id());
-                run.servers().forEach(server -> run.network().reportGone(server.number(), reportedGone.id()));
+                if (!reportedGone.leads()) { // it may have succeeded a leader that rightly stepped down
+                    run.servers().forEach(server -> run.network().reportGone(server.number(), reportedGone.id()));
+                }
             });
         }
     }

@@ -13,6 +13,7 @@ final class LossRules {
     private boolean mayBeginRepair;
     private long heartbeatTerm;
     private long acknowledgedIndex; // according to a heartbeat of that term that arrived after a rollback
+    private long termVotedBeforeRepair; // 0 unless this incarnation had voted when it began a repair
 
     LossRules(ServerView view) {
         this.view = view;
@@ -25,6 +26,12 @@ final class LossRules {
     void onStart() {
         mayBeginRepair = hasLostEntriesOf(view.term);
         acknowledgedIndex = 0;
+        termVotedBeforeRepair = 0;
+    }
+
+    /** Whether it granted its vote in this term before it learned of the loss. The reply may still have been waiting for a sync then. */
+    boolean votedBeforeRepair(long term) {
+        return term == termVotedBeforeRepair;
     }
 
     /** Whether this incarnation started without entries that a leader may count on. */
@@ -42,10 +49,11 @@ final class LossRules {
     }
 
     void onReady(RaftCore core, Ready ready) {
-        if (ready.repair().isPresent()
-                && !ready.endsRepair()
-                && !hasLostEntriesOf(ready.repair().get().term())) {
-            throw new Violation("D11", view.id + " begins a repair, although it has lost nothing");
+        if (ready.repair().isPresent() && !ready.endsRepair()) {
+            if (!hasLostEntriesOf(ready.repair().get().term())) {
+                throw new Violation("D11", view.id + " begins a repair, although it has lost nothing");
+            }
+            termVotedBeforeRepair = core.votedFor().isPresent() ? ready.term() : 0;
         }
         if (ready.term() == heartbeatTerm && ready.lastIndex() < acknowledgedIndex && !core.isUnderRepair()) {
             throw new Violation(

@@ -141,7 +141,9 @@ final class MessageChecks implements Message.Handler {
         requireStore(reply, reply.storeId());
         requireTerm(reply);
         if (reply.granted()) {
-            requireNotUnderRepair(reply);
+            if (!sender.losses.votedBeforeRepair(reply.term())) {
+                requireNotUnderRepair(reply);
+            }
             requireVote(reply, reply.to());
         }
     }

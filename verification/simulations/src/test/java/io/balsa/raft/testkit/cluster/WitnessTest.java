@@ -142,6 +142,12 @@ class WitnessTest {
         return new Sweep(new Sweep.Request(first, count, 1), WitnessTest::run, new Sweep.Listener() {}).run();
     }
 
+    @Test
+    @DisplayName("may send a vote that it granted just before it learned of its lost disk")
+    void aVoteMayWaitForTheSyncThatBeginsARepair() {
+        assertThat(run(920_900_001_754L).violation()).isEmpty();
+    }
+
     private static RunResult run(long seed) {
         return new LibraryRun(Plan.withWitness(seed)).run();
     }
