@@ -144,7 +144,13 @@ final class AgentAssembly {
         readProbe = new ReadProbe(state.core, requests, seams.clock(), watchdog.thresholdNanos());
         pacer = pacer();
         lag = lagMonitor();
-        condition = new ReplicaCondition(state.core, watchdog, lag, readProbe, members, state.quarantine);
+        condition = new ReplicaCondition(
+                state.core, watchdog, lag, readProbe, members, state.quarantine, this::isBehindStalledDisk);
+    }
+
+    private boolean isBehindStalledDisk() {
+        Optional<Hosting> host = seams.hosting();
+        return host.isPresent() && host.get().isDiskStalled() && pacer.isCrowdedOut();
     }
 
     private Requests requests() {

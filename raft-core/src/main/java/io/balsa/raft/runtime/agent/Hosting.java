@@ -175,4 +175,7 @@ public interface Hosting {
 
     /** Why the host's shared threads cannot serve requests; empty if they can. */
     Optional<String> stall();
+
+    /** Whether the shared log has completed no write for {@code maxSyncDelay}. */
+    boolean isDiskStalled();
 }

@@ -25,6 +25,13 @@ final class HostRunTest {
 
     @Tag("long")
     @Test
+    @DisplayName("a leader hands over if other groups have filled the queue of its host's stalled disk")
+    void aLeaderBehindAStalledDiskHandsOver() {
+        assertThat(HostRun.run(1_004_604_500_001_295L).violation()).isEmpty();
+    }
+
+    @Tag("long")
+    @Test
     @DisplayName("groups quiesce although each acknowledgement arrives after the leader's next offer")
     void quiescesOverALongLink() {
         assertThat(HostRun.run(84_000_731).violation()).isEmpty();
