@@ -2,6 +2,7 @@ package io.balsa.raft.runtime;
 
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.runtime.agent.Hosting;
@@ -150,7 +151,9 @@ final class AgentAssembly {
 
     private boolean isBehindStalledDisk() {
         Optional<Hosting> host = seams.hosting();
-        return host.isPresent() && host.get().isDiskStalled() && pacer.isCrowdedOut();
+        return host.isPresent()
+                && host.get().isDiskStalled()
+                && (state.core.role() != RaftRole.LEADER || pacer.isCrowdedOut());
     }
 
     private Requests requests() {
