@@ -3,6 +3,7 @@ package io.balsa.raft.thesis;
 import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
 import static io.balsa.raft.core.Setup.HEARTBEAT;
 import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
 import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.propose;
 import static io.balsa.raft.thesis.Actions.notices;
@@ -17,6 +18,7 @@ import io.balsa.raft.core.TestServer;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,6 +69,21 @@ final class FullFollowersTest {
         report(Readiness.DISK_FULL, Readiness.READY);
 
         assertThat(acceptsCommand()).isTrue();
+    }
+
+    @Test
+    void anIdleGroupStaysAwakeUntilItsLeaderLearnsThatAFollowerHasSpace() {
+        for (long waited = 0; waited < 2 * ELECTION_TIMEOUT; waited += HEARTBEAT) {
+            report(Readiness.READY, Readiness.READY); // the leader waits this long for store ids
+        }
+        assertThat(leader.core().canQuiesce(Set.of(TWO, THREE))).isTrue();
+
+        report(Readiness.READY, Readiness.DISK_FULL);
+        assertThat(leader.core().canQuiesce(Set.of(TWO, THREE))).isFalse();
+        assertThat(leader.core().canQuiesce(Set.of(TWO))).isTrue(); // the full follower's host is down
+
+        report(Readiness.READY, Readiness.READY);
+        assertThat(leader.core().canQuiesce(Set.of(TWO, THREE))).isTrue();
     }
 
     @Test
