@@ -1,24 +1,33 @@
 package io.balsa.raft.benchmarks.page;
 
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The README's figures. The peak rate is taken at the heaviest load that all its subjects ran, however the comparison ends. Any other figure
- * is left out unless it comes from the same machine and commit.
+ * The README's figures. The peak rate is taken at the heaviest load that all its subjects ran, however the comparison ends. A figure is left
+ * out unless it comes from the same machine and commit as the one with the latest build.
  */
 final class Readme {
 
     private Readme() {}
 
     static String of(Results results) {
-        Run peak = results.plottedIn(Chart.PEAK).orElseThrow();
-        Origin origin = peak.origin();
-        Optional<Run> service = results.of(Scenario.SERVICE_RATES).filter(origin::sharesCodeAndMachineWith);
-        Optional<Run> failover = results.of(Scenario.FAILOVER).filter(origin::sharesCodeAndMachineWith);
+        Optional<Run> peak = results.plottedIn(Chart.PEAK);
+        Optional<Run> service = results.of(Scenario.SERVICE_RATES);
+        Optional<Run> failover = results.of(Scenario.FAILOVER);
+        Origin origin = Stream.of(peak, service, failover)
+                .flatMap(Optional::stream)
+                .map(Run::origin)
+                .max(Comparator.comparing(Origin::built))
+                .orElseThrow();
         return "Three nodes share " + origin.processor() + ", and sync every command to disk.\n\n"
-                + Stream.of(peak(peak), service.flatMap(ServiceText::headline), failover.flatMap(Readme::failover))
+                + Stream.of(
+                                peak.filter(origin::sharesCodeAndMachineWith).flatMap(Readme::peak),
+                                service.filter(origin::sharesCodeAndMachineWith).flatMap(ServiceText::headline),
+                                failover.filter(origin::sharesCodeAndMachineWith)
+                                        .flatMap(Readme::failover))
                         .flatMap(Optional::stream)
                         .collect(Collectors.joining("\n- ", "- ", "\n\n"))
                 + "See [all results and the method](" + PageCommand.PAGE + ").\n\n";

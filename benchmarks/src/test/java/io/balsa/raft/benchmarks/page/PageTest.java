@@ -510,6 +510,20 @@ final class PageTest {
         assertThat(read(PageCommand.PAGE)).contains("Commits resume 80 (80–80) ms after ");
     }
 
+    @Test
+    @DisplayName("keeps the peak rate of an older build out of the README")
+    void readmeHasTheLatestBuild() throws IOException {
+        Map<String, Object> later = Map.of("machine", "4 cores", "commit", "def456", "built", "2030-01-02 00:00 UTC");
+
+        assertThat(page(file(stamped(RESULT).replace("today", "2030-01-01 23:59 UTC")), failoverFile(later)))
+                .isZero();
+
+        assertThat(read(PageCommand.README))
+                .contains("share 4 cores", "**80 ms for failover**")
+                .doesNotContain("commits a second");
+        assertThat(read(PageCommand.PAGE)).contains("**Peak rate.**");
+    }
+
     private String failoverFile(Map<String, Object> facts) throws IOException {
         Map<String, Object> failover = threeRoundsOf(List.of(
                 Map.of("subject", "balsa", "signal", "KILL", "first commit ms", 80),
