@@ -32,8 +32,6 @@ final class FullHostDisksTest {
 
     @Test
     void aLeaderRefusesCommandsWhileBothFollowersAreFull() {
-        // The leader must keep its place while the command waits, even if the JVM pauses.
-        hosts.config.electionTimeout(Duration.ofSeconds(3));
         hosts.settings = builder -> builder.storage(limited(hosts.running.size() + 1));
         hosts.startThree(1);
         hosts.add(0, 1);

@@ -40,7 +40,7 @@ final class Hosts implements AutoCloseable {
     final Map<Long, MemoryHostStorage> stores = new TreeMap<>();
     final CountDownLatch unblocked = new CountDownLatch(1);
     final RaftConfig.Builder config = RaftConfig.builder()
-            .electionTimeout(Duration.ofMillis(300))
+            .electionTimeout(Duration.ofSeconds(2)) // a pause of the JVM must not depose a leader
             .heartbeatInterval(Duration.ofMillis(20))
             .silenceThreshold(Duration.ofMillis(400));
     Consumer<RaftHost.Builder> settings = builder -> {};

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +32,12 @@ class MovingReplicasTest {
 
     @AutoClose
     private final Hosts hosts = new Hosts();
+
+    /** Several of these tests wait through many election timeouts. */
+    @BeforeEach
+    void shortenTheElectionTimeout() {
+        hosts.config.electionTimeout(Duration.ofMillis(300));
+    }
 
     /** Repeats the change if an election interrupts it. */
     private void ensure(int group, MembershipChange change) {

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,12 @@ final class RaftHostTest {
 
     @AutoClose
     private final Hosts hosts = new Hosts();
+
+    /** Several of these tests wait through many election timeouts. */
+    @BeforeEach
+    void shortenTheElectionTimeout() {
+        hosts.config.electionTimeout(Duration.ofMillis(300));
+    }
 
     @Test
     @DisplayName("groups keep separate states across a restart of all hosts")
