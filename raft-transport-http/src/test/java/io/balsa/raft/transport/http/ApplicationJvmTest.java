@@ -87,8 +87,7 @@ class ApplicationJvmTest {
 
         try (Server one = Server.start(1)) {
             try (Server two = Server.start(2)) {
-                Server.connect(one, two);
-                awaitDelivery(two, one, 1);
+                Server.connectAndExchangeFrames(one, two);
             }
             await().until(() -> !one.recorder.gone().isEmpty());
         } finally {
