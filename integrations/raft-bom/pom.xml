@@ -5,7 +5,7 @@
   <!-- This POM has no parent, so that importing it does not pin the libraries that Balsa's tests and examples use. -->
   <groupId>io.balsa</groupId>
   <artifactId>raft-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.10.0</version>
   <packaging>pom</packaging>
 
   <name>Balsa BOM</name>

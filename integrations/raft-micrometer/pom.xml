@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.10.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

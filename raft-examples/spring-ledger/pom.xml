@@ -24,7 +24,7 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>raft-bom</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>0.10.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
