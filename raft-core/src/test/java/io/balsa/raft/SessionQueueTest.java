@@ -55,6 +55,7 @@ class SessionQueueTest {
     private long nowNanos;
 
     @Test
+    @Tag("long")
     void appliesABurstOnceAndInOrder() {
         List<CompletableFuture<Applied>> burst = propose(session, 3000);
         assertThat(inFlight).hasSize(MAX_UNACKNOWLEDGED);
@@ -67,6 +68,7 @@ class SessionQueueTest {
     }
 
     @Test
+    @Tag("long")
     void sendsALongQueueWithoutRecursionIfRepliesComeAtOnce() {
         List<CompletableFuture<Applied>> burst = propose(session, 20_000);
         session.moveTo(cluster::propose);
@@ -133,6 +135,7 @@ class SessionQueueTest {
     }
 
     @Test
+    @Tag("long")
     void sendsTheNextLargeCommandWhenOneIsOutOfRetries() {
         proposeLarge(LARGE_AT_ONCE + 1);
 
@@ -268,6 +271,7 @@ class SessionQueueTest {
     }
 
     @Test
+    @Tag("long")
     void keepsTheOrderOfEachOfManyThreads() throws Exception {
         ExecutorService applier = Executors.newSingleThreadExecutor();
         ExecutorService callers = Executors.newCachedThreadPool();
@@ -396,6 +400,7 @@ class SessionQueueTest {
     }
 
     @Test
+    @Tag("long")
     void neverRefusesAnImportThatBoundsItsOpenCommands() {
         RaftSession limited = openAt(limits(LIMIT, 1 << 24), SessionRetry.never());
         List<CompletableFuture<Applied>> all = new ArrayList<>();
@@ -412,6 +417,7 @@ class SessionQueueTest {
     }
 
     @Test
+    @Tag("long")
     void keepsTheWaitShortUnderAnOverloadWhoseCallersNeverGiveUp() {
         RaftSession limited = openAt(limits(LIMIT, 1 << 24), SessionRetry.never());
         List<Long> waits = new ArrayList<>();

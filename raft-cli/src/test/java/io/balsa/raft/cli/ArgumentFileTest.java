@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ final class ArgumentFileTest {
 
     @ParameterizedTest
     @CsvSource({"ISO-8859-1, cl\u00e9", "UTF-16, key", "UTF-16LE, key", "UTF-16BE, key"})
+    @Tag("long")
     void anotherEncodingIsRefused(Charset charset, String name) throws IOException {
         Path file =
                 Files.writeString(directory.resolve("arguments"), "status --cluster a:1 --token-file " + name, charset);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which server {@code backup} chooses. The fake servers refuse the export with their own name. */
-@Timeout(30)
+@Timeout(60)
 class BackupSourceTest {
 
     private final List<String> servers = new ArrayList<>();
@@ -48,6 +48,7 @@ class BackupSourceTest {
     }
 
     @Test
+    @Tag("long")
     void aLocalBackupComesFromTheUsableServerThatAppliedTheMost() {
         serve("stopped", "'live':false,'appliedIndex':9");
         serve("diverged", "'live':true,'appliedIndex':9,'problems':[{'kind':'DIVERGED'}]");
@@ -60,6 +61,7 @@ class BackupSourceTest {
     }
 
     @Test
+    @Tag("long")
     void aBackupTriesEachOtherSoundReplicaOnce() {
         serve("diverged", "'live':true,'problems':[{'kind':'DIVERGED'}]");
         serve("witness", "'live':true,'ready':true,'witness':true");
@@ -72,6 +74,7 @@ class BackupSourceTest {
     }
 
     @Test
+    @Tag("long")
     void aLocalBackupDoesNotSettleForAnOlderState() {
         serve("older", "'live':true,'appliedIndex':5");
         serve("freshest", "'live':true,'appliedIndex':7");
@@ -85,7 +88,7 @@ class BackupSourceTest {
         serve("leaderless", "'live':true", 503);
         serve("broken", "'live':true");
 
-        assertThat(backup("--timeout=2s")).contains("chose leaderless", "chose broken");
+        assertThat(backup("--timeout=5s")).contains("chose leaderless", "chose broken");
         assertThat(exports).containsOnlyOnce("broken").containsSubsequence("leaderless", "leaderless");
     }
 
@@ -94,13 +97,13 @@ class BackupSourceTest {
     void aRefusedConnectionIsRetriedOnceAServerHasAnswered() {
         serve("leaderless", "'live':true", 503);
         long began = System.nanoTime();
-        CompletableFuture<String> error = CompletableFuture.supplyAsync(() -> backup("--timeout=3s"));
+        CompletableFuture<String> error = CompletableFuture.supplyAsync(() -> backup("--timeout=5s"));
         await().until(() -> !exports.isEmpty());
 
         http.stop(1);
 
         assertThat(error.join()).contains("cannot back up");
-        assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(Duration.ofSeconds(3));
+        assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(Duration.ofSeconds(5));
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.fixtures.Threads;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.json.StrictJson;
@@ -22,7 +23,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("BalsaMainTest: balsa.jar against a service other than kvstore")
 @Timeout(60)
+@Tag("long")
 class BalsaMainTest {
 
     @TempDir
@@ -60,7 +61,6 @@ class BalsaMainTest {
     }
 
     @Test
-    @Tag("long")
     @DisplayName("diagnoses it from one address, replaces a dead node through a follower, and upgrades it")
     void operates() throws Exception {
         startThree();
@@ -112,7 +112,6 @@ class BalsaMainTest {
         assertThat(replaced.join().members().values()).singleElement().returns(20, Member::priority);
     }
 
-    @Tag("long")
     @Test
     @DisplayName("backs it up and restores it with progress, overwriting nothing")
     void restores() throws Exception {
@@ -138,7 +137,6 @@ class BalsaMainTest {
     }
 
     @Test
-    @Tag("long")
     @DisplayName("is refused every operation with no, wrong or insufficient credentials")
     void needsCredentials() throws Exception {
         cluster.start(1, 1);
@@ -184,7 +182,6 @@ class BalsaMainTest {
     }
 
     @Test
-    @Tag("long")
     @DisplayName("has a protected live page on which the leader shows the logs of followers that it may not poll")
     void livePage() throws Exception {
         startThree();
@@ -212,7 +209,6 @@ class BalsaMainTest {
     }
 
     @Test
-    @Tag("long")
     @DisplayName("neither uses nor changes another cluster that it finds at a member's address")
     void ignoresOtherClusters() throws Exception {
         startThree();
@@ -230,7 +226,7 @@ class BalsaMainTest {
                         .servers(List.of(URI.create(cluster.url(follower))))
                         .group(CounterCluster.GROUP)
                         .token(CounterCluster.token("admin"))
-                        .timeout(Duration.ofMillis(300))
+                        .timeout(Timeouts.ABOVE_PAUSES)
                         .build();
 
                 assertThat(admin(follower, "status").out()).contains(other.url(leader) + " belongs to");
@@ -246,7 +242,6 @@ class BalsaMainTest {
     }
 
     @Test
-    @Tag("long")
     @DisplayName("does not take a replica that was removed while it was down for the group")
     void avoidsRemovedReplica() throws Exception {
         startThree();

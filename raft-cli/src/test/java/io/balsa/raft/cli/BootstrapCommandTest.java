@@ -8,7 +8,6 @@ import io.balsa.raft.fixtures.InProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -196,8 +195,7 @@ class BootstrapCommandTest {
     }
 
     private String awaitDoctor(int exitCode, String... phrases) {
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(admin(exitCode, "doctor")).contains(phrases));
+        await().untilAsserted(() -> assertThat(admin(exitCode, "doctor")).contains(phrases));
         return admin(exitCode, "doctor");
     }
 

@@ -49,7 +49,7 @@ class CoordinationCommandsTest {
 
     private static final Membership ONE_VOTER = Membership.ofVoters(List.of(Member.of(1, "local:1")));
 
-    private final Nodes nodes = new Nodes("shop").timingMillis(200, 20);
+    private final Nodes nodes = new Nodes("shop");
     private final List<String> options = new ArrayList<>();
     private RaftEndpoint endpoint;
 
@@ -85,7 +85,7 @@ class CoordinationCommandsTest {
             CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(() -> BalsaMain.commandLine()
                     .setOut(new PrintWriter(out))
                     .execute("key", "watch", "--count=2", "--cluster=" + endpoint.uri()));
-            await().atMost(Duration.ofSeconds(30)).until(() -> out.toString().contains("put"));
+            await().until(() -> out.toString().contains("put"));
 
             coordinator.delete("a").join();
 

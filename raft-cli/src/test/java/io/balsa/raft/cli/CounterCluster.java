@@ -51,7 +51,7 @@ final class CounterCluster implements AutoCloseable {
     private final Map<NodeId, String> addresses = new ConcurrentHashMap<>();
 
     CounterCluster(String name, Path directory) {
-        this.nodes = new Nodes(name).timingMillis(600, 50);
+        this.nodes = new Nodes(name);
         this.directory = directory;
     }
 

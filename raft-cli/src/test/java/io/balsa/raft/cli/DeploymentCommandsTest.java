@@ -37,7 +37,7 @@ class DeploymentCommandsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String SKIP_PROPERTY = "balsa.skipCommand";
 
-    private final Nodes nodes = new Nodes("shop").timingMillis(300, 30);
+    private final Nodes nodes = new Nodes("shop");
     private final List<RaftHost> hosts = new ArrayList<>();
     private final List<RaftEndpoint> endpoints = new ArrayList<>();
     private final AtomicInteger trials = new AtomicInteger();
@@ -83,12 +83,11 @@ class DeploymentCommandsTest {
         assertThat(awaitDoctor(32, "3.2")).contains("3.1");
         balsa("doctor --wait 1m").succeeded();
 
-        await().atMost(PATIENCE)
-                .ignoreExceptions()
+        await().ignoreExceptions()
                 .until(() -> leader(8).propose(new byte[1]).join().index() > 0);
 
         assertThat(awaitDoctor(31, "accept-divergence")).contains("group 8", "index");
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             balsa("accept-divergence --group 8").succeeded();
             balsa("doctor").exitedWith(32);
         });
@@ -118,8 +117,7 @@ class DeploymentCommandsTest {
     }
 
     private String awaitDoctor(int exitCode, String text) {
-        return await().atMost(PATIENCE)
-                .until(
+        return await().until(
                         () -> balsa("doctor"),
                         result -> result.exitCode() == exitCode && result.out().contains(text))
                 .out();

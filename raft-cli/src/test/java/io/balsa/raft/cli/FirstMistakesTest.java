@@ -18,11 +18,13 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@Tag("long")
 final class FirstMistakesTest {
 
     private static final String BOOTSTRAP = "if the cluster is new, run 'bootstrap'";
@@ -47,7 +49,7 @@ final class FirstMistakesTest {
         try (CounterCluster cluster = new CounterCluster("counter", directory)) {
             cluster.startExplicit(1);
 
-            Result change = run(cluster, "promote", "2", "--timeout", "3s");
+            Result change = run(cluster, "promote", "2", "--timeout", "5s");
 
             assertThat(change.err()).contains("no leader is known at the moment; " + BOOTSTRAP);
         }

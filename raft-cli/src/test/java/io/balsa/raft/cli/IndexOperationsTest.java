@@ -31,7 +31,6 @@ import io.balsa.raft.typed.TypedClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.WeakReference;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,10 +49,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(90)
 class IndexOperationsTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String ROW_2 = "index by-price of table prices has no key for row 2";
 
-    private final Nodes nodes = new Nodes("shop").timingMillis(300, 30).config(config -> config.divergenceInterval(4));
+    private final Nodes nodes = new Nodes("shop").config(config -> config.divergenceInterval(4));
     private final MemoryStorage storage = new MemoryStorage();
     private final List<RaftEndpoint> endpoints = new ArrayList<>();
     private final List<RaftClient> clients = new ArrayList<>();
@@ -66,6 +65,7 @@ class IndexOperationsTest {
 
     @Test
     @DisplayName("a row without a key fails doctor, also with --wait, until it is corrected; the node stays ready")
+    @Tag("long")
     void unreadableIndex() {
         RaftNode node = serve(startAlone(new Catalog(Build.THROWING)));
 
@@ -85,6 +85,7 @@ class IndexOperationsTest {
 
     @Test
     @DisplayName("a host names the group")
+    @Tag("long")
     void onHost() {
         RaftHost host = nodes.start(nodes.hostBuilder(1).stateMachines(group -> new Catalog(Build.THROWING)));
         endpoints.add(RaftEndpoint.builder(host).admin().start());
@@ -112,7 +113,7 @@ class IndexOperationsTest {
             assertThat(log.containing("has no key")).singleElement().asString().startsWith("ERROR The " + ROW_2);
             assertThat(restored.health().has(Kind.UNREADABLE_INDEX)).isTrue();
             assertThatThrownBy(() -> propose(restored, "sell")).hasStackTraceContaining(ROW_2);
-            await().atMost(PATIENCE).until(() -> !restored.health().live());
+            await().until(() -> !restored.health().live());
             restored.close();
         }
         RaftNode corrected = startAlone(new Catalog(Build.INDEXED));
@@ -125,6 +126,7 @@ class IndexOperationsTest {
 
     @Test
     @DisplayName("a wrapped state machine is reported during a command, and forgotten once it is replaced")
+    @Tag("long")
     void wrapped() {
         Wrapper wrapper = new Wrapper();
         RaftNode node = startAlone(wrapper);
@@ -133,7 +135,7 @@ class IndexOperationsTest {
 
         CompletableFuture<?> running = node.propose("put 2 free".getBytes(UTF_8));
         try {
-            await().atMost(PATIENCE).until(() -> node.health().has(Kind.UNREADABLE_INDEX));
+            await().until(() -> node.health().has(Kind.UNREADABLE_INDEX));
             assertThat(node.metrics().state().tables()).containsExactly(new Table("prices", 2, Map.of("by-price", 2L)));
             assertThat(running).isNotDone();
         } finally {
@@ -141,7 +143,7 @@ class IndexOperationsTest {
         }
         propose(node, "reset");
 
-        await().atMost(PATIENCE).until(() -> {
+        await().until(() -> {
             System.gc();
             return replaced.refersTo(null);
         });
@@ -150,6 +152,7 @@ class IndexOperationsTest {
 
     @Test
     @DisplayName("a state machine that a restore has replaced no longer counts, even before it is collected")
+    @Tag("long")
     void replacedByRestore() {
         nodes.config(config ->
                 config.snapshots(SnapshotConfig.builder().trailingEntries(0).build()));
@@ -161,11 +164,11 @@ class IndexOperationsTest {
                 .ensure(MembershipChange.begin().addLearner(Member.of(2, "local:2")))
                 .join();
         propose(leader, "put 1 10", "put 2 free");
-        await().atMost(PATIENCE).until(() -> learner.health().has(Kind.UNREADABLE_INDEX));
+        await().until(() -> learner.health().has(Kind.UNREADABLE_INDEX));
         Catalog replaced = wrapper.inner;
 
         nodes.network.cut(NodeId.of(1), NodeId.of(2));
-        await().atMost(PATIENCE).until(() -> {
+        await().until(() -> {
             propose(leader, "remove 2");
             leader.snapshots().trigger().join();
             return NodeDoor.of(leader).diagnosis().orElseThrow().firstLogIndex()
@@ -173,15 +176,15 @@ class IndexOperationsTest {
         });
         nodes.network.heal();
 
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(learner.metrics().state().tables())
-                        .containsExactly(new Table("prices", 1, Map.of("by-price", 1L))));
+        await().untilAsserted(() -> assertThat(learner.metrics().state().tables())
+                .containsExactly(new Table("prices", 1, Map.of("by-price", 1L))));
         assertThat(learner.health().has(Kind.UNREADABLE_INDEX)).isFalse();
         assertThat(wrapper.inner).isNotSameAs(replaced);
     }
 
     @Test
     @DisplayName("a bad cursor fails only its query, and check keeps it out of a command")
+    @Tag("long")
     void badCursor() {
         RaftNode node = serve(startAlone(new Catalog(Build.INDEXED)));
         propose(node, "put 1 10");
@@ -202,6 +205,7 @@ class IndexOperationsTest {
 
     @Test
     @DisplayName("verify passes between builds with different indexes")
+    @Tag("long")
     void differentIndexes() {
         start(Build.NO_INDEX, Build.INDEXED, Build.DESCENDING);
 
@@ -210,6 +214,7 @@ class IndexOperationsTest {
 
     @Test
     @DisplayName("verify fails for a function that reads a clock, and stops no node")
+    @Tag("long")
     void impureFunction() {
         start(Build.INDEXED, Build.INDEXED, Build.READS_CLOCK);
 
@@ -222,12 +227,13 @@ class IndexOperationsTest {
     @ParameterizedTest
     @ValueSource(strings = {"sell", "sell-later"})
     @DisplayName("all nodes report a changed index that decides the writes of a command or of expire")
+    @Tag("long")
     void changedWrites(String command) {
         var client = start(Build.INDEXED, Build.INDEXED, Build.DESCENDING);
 
         client.propose(command).join();
 
-        await().atMost(PATIENCE).until(() -> {
+        await().until(() -> {
             client.propose("pass").join();
             return nodes.all().stream().allMatch(node -> node.health().has(Kind.REPLICAS_DIFFER));
         });
@@ -235,12 +241,13 @@ class IndexOperationsTest {
 
     @Test
     @DisplayName("a node is quarantined if its changed index decides a result")
+    @Tag("long")
     void changedResult() {
         var client = start(Build.INDEXED, Build.INDEXED, Build.DESCENDING);
 
         client.propose("cheapest").join();
 
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+        await().ignoreExceptions().until(() -> {
             client.propose("pass").join();
             return nodes.get(3).health().has(Kind.DIVERGED);
         });
@@ -248,6 +255,7 @@ class IndexOperationsTest {
 
     @Test
     @DisplayName("verify finds a changed index that decides only the declared state")
+    @Tag("long")
     void changedState() {
         var client = start(Build.INDEXED, Build.INDEXED, Build.DESCENDING);
 

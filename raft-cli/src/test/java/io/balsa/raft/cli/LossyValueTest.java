@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -68,6 +69,7 @@ class LossyValueTest {
 
     @Test
     @DisplayName("report the loss without holding up a rolling restart, until the upgrade ends it")
+    @Tag("long")
     void doctor() {
         PROTOCOL.client(nodes.leader()).propose("\uD83D\uDE00").join();
         await().until(() -> !nodes.leader().health().has(RaftHealth.Kind.BOOTSTRAP_INCOMPLETE));

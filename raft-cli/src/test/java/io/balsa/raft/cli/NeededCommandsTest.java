@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ final class NeededCommandsTest {
                 "completion bash",
                 "--verbose=false completion bash"
             })
+    @Tag("long")
     void theProgramBehavesAsWithAllItsCommands(String line) {
         assertBehavesAsWithAllCommands(line.isEmpty() ? new String[0] : line.split(" ", -1));
     }

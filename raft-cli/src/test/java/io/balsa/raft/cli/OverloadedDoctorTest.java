@@ -7,7 +7,6 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.RaftEndpoint;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -25,7 +24,7 @@ class OverloadedDoctorTest {
     private final AtomicLong costNanos = new AtomicLong(10_000_000);
 
     @AutoClose
-    private final Nodes nodes = new Nodes("busy").timingMillis(300, 30);
+    private final Nodes nodes = new Nodes("busy");
 
     @Test
     @DisplayName("reports the queue, but does not wait for it to end")
@@ -44,9 +43,8 @@ class OverloadedDoctorTest {
                 var _ = node.propose(new byte[1]);
             }
 
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(run(30, "doctor", "--cluster", endpoint.uri()))
-                            .contains("OVERLOADED", "maxQueueDelay", "a queue delay of"));
+            await().untilAsserted(() -> assertThat(run(30, "doctor", "--cluster", endpoint.uri()))
+                    .contains("OVERLOADED", "maxQueueDelay", "a queue delay of"));
             assertThat(run(0, "doctor", "--wait", "30s", "--cluster", endpoint.uri()))
                     .contains("OVERLOADED");
         } finally {

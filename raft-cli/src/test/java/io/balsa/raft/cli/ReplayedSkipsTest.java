@@ -39,7 +39,6 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,9 +51,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,7 +72,7 @@ class ReplayedSkipsTest {
     @TempDir
     private Path directory;
 
-    private final Nodes nodes = new Nodes("shop").timingMillis(300, 30).config(config -> config.divergenceInterval(1));
+    private final Nodes nodes = new Nodes("shop").config(config -> config.divergenceInterval(1));
     private final List<RaftEndpoint> endpoints = new ArrayList<>();
     private final Map<Long, Database> databases = new HashMap<>();
     private final AtomicInteger poisonsApplied = new AtomicInteger();
@@ -92,6 +91,7 @@ class ReplayedSkipsTest {
     /** After the poison command come a no-op, the record and the command 4. */
     @ParameterizedTest(name = "to {0} entries after the command, database: {2}")
     @CsvSource({"-1, 3, false", "0, 3, false", "1, 3, true", "3, 7, false", "3, 7, true"})
+    @Tag("long")
     void theRestoredNodeAndANewMemberSkipItWithoutTheSetting(int offset, long sum, boolean database) {
         usesDatabase = database;
         skipInOldCluster(7);
@@ -102,7 +102,7 @@ class ReplayedSkipsTest {
         RaftNode restored = start(5);
         RaftNode joiner =
                 nodes.start(builder(6).member(5, CounterCluster.peer(5)).join());
-        soon().ignoreExceptions()
+        await().ignoreExceptions()
                 .until(() -> restored.membership()
                         .addLearner(6, CounterCluster.peer(6))
                         .join()
@@ -138,6 +138,7 @@ class ReplayedSkipsTest {
     }
 
     @Test
+    @Tag("long")
     void aCommandOfTheNewHistoryAtTheSkippedIndexIsApplied() {
         skipInOldCluster(7);
         replay("--to-index", Long.toString(poison - 3));
@@ -150,6 +151,7 @@ class ReplayedSkipsTest {
 
     /** The first generation ends at the command, as if the archive had been away, so only the second knows of the skip. */
     @Test
+    @Tag("long")
     void anArchiveFindsTheRecordInALaterGeneration() throws Exception {
         Path archive = directory.resolve("archive");
         Path first = archive.resolve("generation-000000000");
@@ -165,7 +167,7 @@ class ReplayedSkipsTest {
         ExecutorService archiver = Executors.newSingleThreadExecutor();
         try {
             var _ = archiver.submit(() -> balsa("archive", later.toString(), "--cluster", cluster));
-            soon().until(() ->
+            await().until(() ->
                     later.resolve("generation-000000001/times").toFile().length() > 0);
         } finally {
             archiver.shutdownNow();
@@ -190,6 +192,7 @@ class ReplayedSkipsTest {
     }
 
     @Test
+    @Tag("long")
     void belowLevel7TheRestoreRemindsOfTheSetting() {
         String setting = skipInOldCluster(6);
 
@@ -202,6 +205,7 @@ class ReplayedSkipsTest {
 
     @ParameterizedTest
     @CsvSource({"6, must stay while any backup precedes", "7, can go: no member's log"})
+    @Tag("long")
     void doctorReleasesOnlyTheSettingOfALoggedSkip(int level, String note) {
         System.setProperty(SKIP, skipInOldCluster(level));
         RaftNode node = start(1);
@@ -212,7 +216,7 @@ class ReplayedSkipsTest {
         node.snapshots().thresholds(0, 0, /* trailingEntries= */ 0);
         node.snapshots().trigger().join();
 
-        soon().untilAsserted(() ->
+        await().untilAsserted(() ->
                 assertThat(balsa("doctor", "--cluster", cluster).out()).contains("index " + poison + " " + note));
     }
 
@@ -231,7 +235,7 @@ class ReplayedSkipsTest {
         first.snapshots().backup(backedUp, directory.resolve("backup")).join();
         List.of(0, 0, 2).forEach(number -> add(first, number));
         var _ = first.propose(bytes("poison"));
-        ApplyFailure failure = soon().until(() -> facts(first).applyFailure(), Optional::isPresent)
+        ApplyFailure failure = await().until(() -> facts(first).applyFailure(), Optional::isPresent)
                 .orElseThrow();
         poison = failure.firstIndex();
         nodes.stop(1);
@@ -304,10 +308,6 @@ class ReplayedSkipsTest {
 
     private static Diagnosis facts(RaftNode node) {
         return NodeDoor.of(node).diagnosis().orElseThrow();
-    }
-
-    private static ConditionFactory soon() {
-        return await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(10));
     }
 
     private static byte[] bytes(String text) {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("SelfManagedCommandsTest: balsa.jar with self-managed membership")
 @Timeout(120)
+@Tag("long")
 class SelfManagedCommandsTest {
 
     private static final MembershipPolicy POLICY = MembershipPolicy.voters(3);
@@ -46,7 +47,6 @@ class SelfManagedCommandsTest {
     }
 
     @Test
-    @Tag("long")
     @DisplayName(
             "pauses and resumes the policy through a follower, and takes neither a pause nor a dead spare for a fault")
     void pauses() throws IOException {
@@ -82,7 +82,6 @@ class SelfManagedCommandsTest {
     }
 
     @Test
-    @Tag("long")
     @DisplayName("names the member that two wiped nodes wait for, and then a recovery that works")
     void twoDisksWiped() throws IOException {
         startThree();
@@ -116,7 +115,6 @@ class SelfManagedCommandsTest {
     }
 
     @Test
-    @Tag("long")
     @DisplayName("warns of what the policy will undo or leave, and refuses a replacement that it has overtaken")
     void warnings() throws IOException {
         startThree();
@@ -151,7 +149,6 @@ class SelfManagedCommandsTest {
     }
 
     @Test
-    @Tag("long")
     @DisplayName("does not present a removed replica's state as the group's")
     void removedReplica() throws IOException {
         startThree();
@@ -202,18 +199,15 @@ class SelfManagedCommandsTest {
     /** A node that is removed before a leader has confirmed its membership still asks to join, and is added again. */
     private void removeForGood(long leader, long id) {
         assertThat(admin(leader, "remove", id).exitCode()).isZero();
-        await().atMost(Duration.ofSeconds(60))
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofSeconds(1))
-                .until(() -> {
-                    boolean staysOut = cluster.node(id).health().problems().stream()
-                            .anyMatch(problem -> problem.kind() == RaftHealth.Kind.NO_MEMBER
-                                    && problem.sentence().contains("only if it is restarted"));
-                    if (!staysOut) {
-                        admin(leader, "remove", id);
-                    }
-                    return staysOut;
-                });
+        await().pollInterval(Duration.ofSeconds(1)).until(() -> {
+            boolean staysOut = cluster.node(id).health().problems().stream()
+                    .anyMatch(problem -> problem.kind() == RaftHealth.Kind.NO_MEMBER
+                            && problem.sentence().contains("only if it is restarted"));
+            if (!staysOut) {
+                admin(leader, "remove", id);
+            }
+            return staysOut;
+        });
     }
 
     private long follower() {
@@ -221,7 +215,7 @@ class SelfManagedCommandsTest {
     }
 
     private void awaitDoctor(long server, int exitCode, String... phrases) {
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             Result doctor = admin(server, "doctor");
             assertThat(doctor.out()).contains(phrases).doesNotContain("'add'");
             assertThat(doctor.exitCode()).as(doctor.out()).isEqualTo(exitCode);

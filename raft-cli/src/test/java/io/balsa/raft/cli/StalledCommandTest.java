@@ -11,6 +11,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.admin.json.StatusJson;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 class StalledCommandTest {
 
     private final CompletableFuture<byte[]> released = new CompletableFuture<>();
-    private final Nodes nodes = new Nodes("stuck").timingMillis(100, 10);
+    private final Nodes nodes = new Nodes("stuck").config(config -> config.silenceThreshold(Duration.ofMillis(200)));
 
     @AfterEach
     void stop() {

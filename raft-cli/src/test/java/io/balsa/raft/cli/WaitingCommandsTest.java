@@ -15,7 +15,6 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -35,13 +34,12 @@ class WaitingCommandsTest {
     private record Running(StringWriter out, StringWriter err, CompletableFuture<Integer> exitCode) {
 
         void awaitError(String... parts) {
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(err.toString()).contains(parts));
+            await().untilAsserted(() -> assertThat(err.toString()).contains(parts));
         }
     }
 
     @AutoClose
-    private final Nodes nodes = new Nodes("shop").timingMillis(300, 30);
+    private final Nodes nodes = new Nodes("shop");
 
     @AutoClose("shutdownNow")
     private final ExecutorService threads = Executors.newCachedThreadPool();

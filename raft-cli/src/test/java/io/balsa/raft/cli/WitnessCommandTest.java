@@ -49,7 +49,7 @@ class WitnessCommandTest {
     private Path directory;
 
     @AutoClose
-    private final Nodes nodes = new Nodes("shop").timingMillis(600, 50);
+    private final Nodes nodes = new Nodes("shop");
 
     private final HttpClient http = HttpClient.newHttpClient();
 
@@ -66,7 +66,7 @@ class WitnessCommandTest {
                 .with("--data", directory.resolve("data").toString(), "--secret-file", secret.toString())
                 .with("--peers", "1=" + peer(ports, 1) + ",2=" + peer(ports, 2), "--http-access", access.toString())
                 .with("--listen", "127.0.0.1:" + ports.get(2), "--http", "127.0.0.1:" + ports.get(3))
-                .with("--election-timeout", "600ms", "--set", "maxCommandBytes=2MiB")
+                .with("--election-timeout", "6s", "--set", "maxCommandBytes=2MiB")
                 .with(
                         "--set",
                         "snapshots.everyEntries=777",
@@ -87,7 +87,7 @@ class WitnessCommandTest {
             InProcess.run(BalsaMain.commandLine(), List.of("add", 3, peer(ports, 3), "--cluster", servers))
                     .succeeded();
 
-            assertThat(witness.log()).contains("electionTimeout=PT0.6S", "maxCommandBytes=2097152", "everyEntries=777");
+            assertThat(witness.log()).contains("electionTimeout=PT6S", "maxCommandBytes=2097152", "everyEntries=777");
             assertServesOperators(url);
             for (String target : List.of("/kv/plain", "/kv/a%2Fb%25?x=%20", "/kv/%2E%2E", "/admin%2Fmembers")) {
                 await().untilAsserted(() -> assertThat(
@@ -117,7 +117,7 @@ class WitnessCommandTest {
                 .mainClass(BalsaMain.class, "witness", "--cluster", "shop", "--id", "3", "--priorities", "1=10,2=5")
                 .with("--data", directory.resolve("data").toString(), "--explicit-bootstrap=" + explicit)
                 .with("--peers", "1=" + addresses.get(0) + ",2=" + addresses.get(1) + ",3=" + addresses.get(2))
-                .with("--listen", addresses.get(2), "--http", addresses.get(3), "--election-timeout", "600ms");
+                .with("--listen", addresses.get(2), "--http", addresses.get(3), "--election-timeout", "6s");
         try (ChildProcess witness = launcher.start(directory)) {
             witness.awaitLines(1, "witness 3 of cluster 'shop' answers clients");
             try (RaftEndpoint first = preferred(1, addresses, explicit);
@@ -163,9 +163,7 @@ class WitnessCommandTest {
 
     private void assertKnowsItsTermAtOnce(Launcher launcher, String url) throws IOException {
         try (ChildProcess restarted = launcher.start(directory, "restarted")) {
-            String firstReport = await().atMost(Duration.ofSeconds(60))
-                    .pollInterval(Duration.ofMillis(5))
-                    .ignoreExceptionsInstanceOf(IOException.class)
+            String firstReport = await().ignoreExceptionsInstanceOf(IOException.class)
                     .until(() -> get(url + "/health", TOKEN).body(), body -> !body.isEmpty());
 
             assertThat(firstReport).as(restarted.log()).containsPattern("\"term\":[1-9]");
@@ -221,6 +219,7 @@ class WitnessCommandTest {
             --http-access no-such-file           | cannot read --http-access
             """)
     @DisplayName("names a bad option, and creates no directory")
+    @Tag("long")
     void refusesBadOptions(String options, String message) throws IOException {
         Result result = witness("127.0.0.1:0", options.split(" ", -1));
 

@@ -35,7 +35,7 @@ class WitnessRedirectTest {
             List.of("/kv/user:日本", "/keys?match=日*", "/kv/é", "/kv/a\u007f", "/kv/a#b", "/kv/a/../b", "/kv/.");
 
     @AutoClose
-    private final Nodes nodes = new Nodes("shop").timingMillis(600, 50);
+    private final Nodes nodes = new Nodes("shop");
 
     @Test
     @DisplayName("keeps a request's target byte for byte, or refuses the request")

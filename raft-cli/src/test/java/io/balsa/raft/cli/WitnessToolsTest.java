@@ -16,6 +16,7 @@ import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.fixtures.Directories;
 import io.balsa.raft.fixtures.InProcess;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.fixtures.nodes.Counter;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.RaftClient;
@@ -51,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WitnessToolsTest {
 
     private static final RaftConfig CONFIG = RaftConfig.builder()
-            .electionTimeout(Duration.ofMillis(500))
+            .electionTimeout(Timeouts.ABOVE_PAUSES)
             .heartbeatInterval(Duration.ofMillis(50))
             .snapshots(SnapshotConfig.builder().trailingEntries(0).build())
             .build();
@@ -218,7 +219,7 @@ class WitnessToolsTest {
         long imaged = nodes.leader().status().commitIndex();
         URI witness = endpoints.get(1L).uri();
         AdminClient admin = AdminClient.builder().servers(List.of(witness)).build();
-        await().atMost(Duration.ofMinutes(1)).until(() -> {
+        await().until(() -> {
             increment();
             online("snapshot");
             return admin.health(witness).path("firstLogIndex").asLong() > imaged;
@@ -259,10 +260,8 @@ class WitnessToolsTest {
     }
 
     private void awaitDoctor(String finding, String... parts) {
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(online("doctor").out())
-                        .startsWith(finding + ": ")
-                        .contains(parts));
+        await().untilAsserted(() ->
+                assertThat(online("doctor").out()).startsWith(finding + ": ").contains(parts));
     }
 
     private static RaftNode.Builder members(RaftNode.Builder builder) {

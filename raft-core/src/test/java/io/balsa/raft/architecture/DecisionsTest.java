@@ -13,10 +13,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sources and pages cite a design decision by its number, which must lead to one section in {@code docs/adr}. */
 @DisplayName("DecisionsTest: The design decisions")
+@Tag("long")
 final class DecisionsTest {
 
     private static final Path ROOT = SourceFile.reactorRoot();

@@ -7,11 +7,13 @@ import io.balsa.raft.level.LibraryFeature;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares the table of levels in {@code docs/operating/upgrades.md} with {@link LibraryFeature}. */
+@Tag("long")
 final class LevelTableTest {
 
     private final Page page = Page.read(SourceFile.reactorRoot().resolve("docs/operating/upgrades.md"));

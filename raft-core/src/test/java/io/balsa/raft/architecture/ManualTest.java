@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keeps the manual short and about today's product. Only the totals are limited, so one page may grow if another shrinks. */
 @DisplayName("ManualTest: The manual")
+@Tag("long")
 final class ManualTest {
 
     private static final Path ROOT = SourceFile.reactorRoot();

@@ -14,10 +14,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Everything that the documentation refers to must exist. Commands and settings have their own tests, next to their code. */
 @DisplayName("PagesTest: The pages")
+@Tag("long")
 final class PagesTest {
 
     private static final Pattern ELSEWHERE = Pattern.compile("[a-z]+:.*");

@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.lang.model.element.Modifier;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * where we want the code to be, not where the worst of it is.
  */
 @DisplayName("TidyTest: The sources")
+@Tag("long")
 final class TidyTest {
 
     private static final int MAX_LINES_OF_A_METHOD = 50;

@@ -83,11 +83,11 @@ class PollingWatchTest {
     void cancelled() {
         CompletableFuture<byte[]> second = new CompletableFuture<>();
         CompletableFuture<byte[]> result = watch(HOUR, read -> read == 1 ? reply(1) : second);
-        await().atMost(PATIENCE).until(() -> reads.get() == 2);
+        await().until(() -> reads.get() == 2);
 
         result.cancel(false);
 
-        await().atMost(PATIENCE).until(second::isCancelled);
+        await().until(second::isCancelled);
     }
 
     @Test

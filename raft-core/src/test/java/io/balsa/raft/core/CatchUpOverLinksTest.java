@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +50,7 @@ final class CatchUpOverLinksTest {
 
     @ParameterizedTest
     @CsvSource({"5000000, 150, 10000000", "500000, 2, 3000000", "500000, 600, 5000000", "10000, 2, 1000000"})
+    @Tag("long")
     void aSnapshotFillsTheLinkAndIsSentOnce(long rate, long delayMillis, long size) {
         bytesPerSecond = rate;
         delayNanos = delayMillis * MILLI;

@@ -38,6 +38,7 @@ final class SlowQuorumTest {
         "5, 0 0 3 4",
         "5, 2.5 2.5 2.5 2.5 2.5"
     })
+    @Tag("long")
     void aSlowQuorumElectsALeaderThatStays(int voters, String syncs) {
         for (Setup setup : List.of(cluster(voters), cluster(voters).withoutPreVote())) {
             for (int seed = 0; seed < SEEDS; seed++) {

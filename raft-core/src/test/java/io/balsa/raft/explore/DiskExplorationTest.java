@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Explores real cores with the real rules for lost disks. A scope's numbers are its elections, entries, wipes and restarts. */
 @DisplayName("DiskExplorationTest: An exhaustive exploration of lost disks")
+@Tag("long")
 class DiskExplorationTest {
 
     @Test
@@ -44,14 +45,12 @@ class DiskExplorationTest {
         assertThat(assertSafe(DiskScope.of(2, 2, 1, 0, EXPLICIT))).contains(COMMAND_THEN_ALL_WIPES, SECOND_LEADER);
     }
 
-    @Tag("long")
     @Test
     @DisplayName("finds no loss and no second history if a disk is lost at any time of an automatic bootstrap")
     void automaticBootstrapLosesNothing() {
         assertThat(assertSafe(DiskScope.of(2, 2, 1, 0))).contains(COMMAND_THEN_ALL_WIPES, SECOND_LEADER);
     }
 
-    @Tag("long")
     @Test
     @DisplayName("finds no loss after an explicit bootstrap")
     void explicitBootstrapLosesNothing() {

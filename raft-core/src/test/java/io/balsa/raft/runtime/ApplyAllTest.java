@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Batch apply on a state machine that is not durable. Node 1 applies singly; the others override applyAll. */
@@ -119,6 +120,7 @@ final class ApplyAllTest {
     }
 
     @Test
+    @Tag("long")
     void aBacklogIsOneCallLiveAndInAReplay() {
         propose(0);
         batch = commands -> IntStream.range(0, commands.size())

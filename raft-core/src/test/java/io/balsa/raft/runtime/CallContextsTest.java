@@ -47,6 +47,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -55,6 +56,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Records what each call of a state machine learns from its thread. Stored bytes depend on the contexts of the calls that apply an entry, so
  * a change to one of those rows changes how old logs replay.
  */
+@Tag("long")
 final class CallContextsTest {
 
     // The columns: the call, what codecs take it for, the application level, the value format, and whether a change is

@@ -14,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("CallbackRequestsTest: Requests made from callbacks")
@@ -73,6 +74,7 @@ class CallbackRequestsTest {
 
     @Test
     @DisplayName("are submitted after 64 callbacks, without waiting for the rest of a large batch")
+    @Tag("long")
     void doNotWaitForAll() {
         node.warmUp();
 
@@ -105,6 +107,7 @@ class CallbackRequestsTest {
 
     @Test
     @DisplayName("are refused immediately by a stopped node, even while the callback still runs")
+    @Tag("long")
     void areRefusedAfterTheEnd() {
         List<Boolean> answered = new ArrayList<>();
         RunningNode running = node.running();

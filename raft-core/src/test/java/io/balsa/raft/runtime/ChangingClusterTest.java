@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime;
 
-import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
 import static io.balsa.raft.runtime.LocalCluster.applied;
 import static io.balsa.raft.runtime.LocalCluster.get;
 import static io.balsa.raft.runtime.SteppedNode.bytes;
@@ -18,6 +17,7 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.event.ElectionEvent;
 import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.RaftEvent;
+import io.balsa.raft.fixtures.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 class ChangingClusterTest {
 
     private static final RaftConfig CONFIG = RaftConfig.builder()
-            .electionTimeout(Duration.ofMillis(300))
+            .electionTimeout(Timeouts.ABOVE_PAUSES)
             .heartbeatInterval(Duration.ofMillis(50))
             .transferOnClose(true)
             .snapshots(SnapshotConfig.builder()
@@ -52,7 +52,7 @@ class ChangingClusterTest {
         try (LocalCluster cluster = new LocalCluster(1).config(CONFIG).startAll()) {
             RaftNode leader = cluster.node(cluster.awaitLeader());
             propose(leader, 500);
-            await().atMost(PATIENCE).until(() -> leader.snapshots().latest().isPresent());
+            await().until(() -> leader.snapshots().latest().isPresent());
 
             LocalCluster.Journal journal = new LocalCluster.Journal();
             try (RaftNode joiner = cluster.builder(2, journal).join().build()) {
@@ -70,7 +70,7 @@ class ChangingClusterTest {
 
                 retryWhileRefused(() -> leader.transferLeadership(2));
                 retryWhileRefused(() -> joiner.membership().remove(1));
-                await().atMost(PATIENCE).until(() -> leader.status().role() != RaftRole.LEADER);
+                await().until(() -> leader.status().role() != RaftRole.LEADER);
                 assertThat(applied(joiner, "alone").result()).isEqualTo(bytes("802"));
             }
         }
@@ -78,7 +78,7 @@ class ChangingClusterTest {
 
     /** Retries a refused request. The leader refuses while it is new or is recording store ids, and while the learner lags. */
     private static void retryWhileRefused(Supplier<CompletableFuture<?>> request) {
-        await().atMost(PATIENCE).until(() -> {
+        await().until(() -> {
             try {
                 get(request.get());
                 return true;
@@ -105,9 +105,9 @@ class ChangingClusterTest {
     @Test
     @DisplayName("has a new leader in the next term if the leader transfers leadership on close")
     void transferOnClose() throws Exception {
-        // A pause of an election timeout would add a term of its own.
+
         RaftConfig config = RaftConfig.builder()
-                .electionTimeout(Duration.ofSeconds(2))
+                .electionTimeout(Timeouts.ABOVE_PAUSES)
                 .transferOnClose(true)
                 .build();
         try (LocalCluster cluster = new LocalCluster(3).config(config).startAll()) {
@@ -123,13 +123,12 @@ class ChangingClusterTest {
             int second = cluster.awaitLeader();
             assertThat(second).isNotEqualTo(first);
             assertThat(cluster.node(second).status().term()).isEqualTo(term + 1);
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(events)
-                            .filteredOn(ElectionEvent.Started.class::isInstance)
-                            .map(ElectionEvent.Started.class::cast)
-                            .filteredOn(election -> election.term() > term)
-                            .map(ElectionEvent.Started::reason)
-                            .containsExactly("leadership transfer"));
+            await().untilAsserted(() -> assertThat(events)
+                    .filteredOn(ElectionEvent.Started.class::isInstance)
+                    .map(ElectionEvent.Started.class::cast)
+                    .filteredOn(election -> election.term() > term)
+                    .map(ElectionEvent.Started::reason)
+                    .containsExactly("leadership transfer"));
         }
     }
 
@@ -137,7 +136,7 @@ class ChangingClusterTest {
     @DisplayName("closes its last node without waiting for a transfer")
     void lastNodeCloses() throws Exception {
         RaftConfig config = RaftConfig.builder()
-                .electionTimeout(Duration.ofSeconds(4))
+                .electionTimeout(Duration.ofSeconds(20))
                 .closeTimeout(Duration.ofMinutes(1))
                 .transferOnClose(true)
                 .build();

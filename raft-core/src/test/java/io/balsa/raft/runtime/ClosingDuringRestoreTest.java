@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime;
 
-import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
 import static io.balsa.raft.runtime.LocalCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A standalone node is closed while its restore is blocked. */
-@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ClosingDuringRestoreTest {
 
     private final LocalCluster cluster = new LocalCluster(1);
@@ -33,7 +32,7 @@ final class ClosingDuringRestoreTest {
             get(first.snapshots().covering(get(first.readIndex())));
         }
         node = start(database);
-        await().atMost(PATIENCE).until(() -> database.calls.contains("restore"));
+        await().until(() -> database.calls.contains("restore"));
         node.close();
     }
 
@@ -47,7 +46,7 @@ final class ClosingDuringRestoreTest {
     void theRestoreEndsAtItsNextReadAndTheDatabaseIsClosed() {
         gate.complete(null);
 
-        await().atMost(PATIENCE).until(() -> database.calls.contains("close"));
+        await().until(() -> database.calls.contains("close"));
         assertThat(database.calls).containsExactly("restore", "close");
         assertThat(node.health().problems())
                 .singleElement()
@@ -62,7 +61,7 @@ final class ClosingDuringRestoreTest {
 
         gate.complete(null);
 
-        await().atMost(PATIENCE).untilAsserted(() -> assertThatCode(reopen::run).doesNotThrowAnyException());
+        await().untilAsserted(() -> assertThatCode(reopen::run).doesNotThrowAnyException());
     }
 
     private RaftNode start(GatedDatabase stateMachine) {

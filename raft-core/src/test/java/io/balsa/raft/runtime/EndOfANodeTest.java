@@ -12,6 +12,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.fixtures.Threads;
+import io.balsa.raft.fixtures.Timeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,13 +41,13 @@ class EndOfANodeTest {
     private static RaftNode started(LocalCluster cluster, Duration closeTimeout, StateMachine stateMachine) {
         RaftNode node = cluster.builder(1, stateMachine)
                 .config(RaftConfig.builder()
-                        .electionTimeout(Duration.ofMillis(300))
+                        .electionTimeout(Timeouts.ABOVE_PAUSES)
                         .heartbeatInterval(Duration.ofMillis(50))
                         .closeTimeout(closeTimeout)
                         .build())
                 .build();
         node.start();
-        await().atMost(PATIENCE).until(() -> node.status().isLeader());
+        await().until(() -> node.status().isLeader());
         return node;
     }
 

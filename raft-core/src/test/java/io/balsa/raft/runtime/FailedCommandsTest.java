@@ -41,6 +41,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,7 @@ class FailedCommandsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void aRetryGetsTheSameFailureAfterARestartWithoutRunningTheCommand(boolean fromSnapshot) {
         start();
         RaftSession session = openSession();
@@ -142,6 +144,7 @@ class FailedCommandsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4, 5})
+    @Tag("long")
     void aCommandFailsAtEveryLevel(int level) {
         startAt(level);
 
@@ -156,6 +159,7 @@ class FailedCommandsTest {
 
     @ParameterizedTest
     @CsvSource({"4, false", "4, true", "5, false", "5, true"})
+    @Tag("long")
     void anOfferedUndoIsTakenOnlyWhereAnEarlierReleaseWouldStop(int level, boolean batches) {
         List<String> undone = new ArrayList<>();
         machines = id -> {
@@ -188,6 +192,7 @@ class FailedCommandsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
+    @Tag("long")
     void aPoisonCommandIsSkippedBelowLevel5(int level) {
         startAt(level);
         assertThat(cluster.propose(leader, "5")).isCompleted();
@@ -204,6 +209,7 @@ class FailedCommandsTest {
 
     @ParameterizedTest
     @CsvSource({"6, 0", "7, 1"})
+    @Tag("long")
     void theLeaderLogsASkipFromLevel7(int level, int records) {
         startAt(level);
         var _ = cluster.propose(leader, "poison");
@@ -222,6 +228,7 @@ class FailedCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void aSkipIsLoggedEvenIfItsNodesStoppedFirstAndNeverApplyTheCommandAgain() {
         start();
         var _ = proposeTogether("poison", "poison");
@@ -240,6 +247,7 @@ class FailedCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void aSettingThatSkippedNothingIsNotLogged() {
         start();
         long applied = cluster.propose(leader, "5").join().index();
@@ -350,6 +358,7 @@ class FailedCommandsTest {
                 "0123456789abcdef:1:1,",
                 "0123456789abcdef:99999999999999999999:1"
             })
+    @Tag("long")
     void aMalformedSettingPreventsTheStart(String setting) {
         start();
         cluster.stop(1);

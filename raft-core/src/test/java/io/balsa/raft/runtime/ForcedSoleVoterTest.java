@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,7 @@ final class ForcedSoleVoterTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("long")
     void isUnreadyBesideTheOldClusterButNotBesideItsStaleLeader(boolean checkQuorum) {
         start(checkQuorum);
         long forced = cluster.follower();
@@ -72,6 +74,7 @@ final class ForcedSoleVoterTest {
     }
 
     @Test
+    @Tag("long")
     void keepsServingBesideALaterCopyOfItself() {
         start(true);
         cluster.stop(2);
@@ -94,6 +97,7 @@ final class ForcedSoleVoterTest {
     }
 
     @Test
+    @Tag("long")
     void noticesALeaderByItsHeartbeatsAlone() {
         start(true);
         long forced = cluster.follower();

@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The outcome of a proposal that a follower forwards, as the cluster and the follower's caller see it. */
@@ -116,6 +117,7 @@ class ForwardingTest {
 
     @Test
     @DisplayName("waits out a pause of the commits, but gets an unknown outcome if they stay stalled")
+    @Tag("long")
     void leaderCannotCommit() {
         // A leader of three would step down, because the others can elect a leader without it.
         try (SteppedCluster pair = new SteppedCluster(
@@ -326,6 +328,7 @@ class ForwardingTest {
     @Test
     @DisplayName(
             "is appended after more restarts than the leader remembers, unlike a duplicate from a forgotten process")
+    @Tag("long")
     void survivesManyRestarts() {
         var _ = cluster.propose(follower, "first");
         ForwardedProposal delayed = passedOn();

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("FramesTest: A frame")
@@ -75,6 +76,7 @@ class FramesTest {
 
     @Test
     @DisplayName("of random or corrupt bytes neither throws to the transport nor stops the node")
+    @Tag("long")
     void fuzz() {
         SplittableRandom random = new SplittableRandom(3);
         try (SteppedNode node = new SteppedNode(3).start()) {

@@ -13,6 +13,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.fixtures.Threads;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -43,7 +44,7 @@ class HangingSnapshotsTest {
     @AfterEach
     void noThreadIsLeft() {
         release.countDown();
-        await().atMost(PATIENCE).until(() -> Threads.named("raft-").isEmpty());
+        await().until(() -> Threads.named("raft-").isEmpty());
     }
 
     private abstract static class State implements StateMachine {
@@ -59,13 +60,13 @@ class HangingSnapshotsTest {
     private static RaftNode leader(LocalCluster cluster, StateMachine stateMachine) throws Exception {
         RaftNode node = cluster.builder(1, stateMachine)
                 .config(RaftConfig.builder()
-                        .electionTimeout(Duration.ofMillis(300))
+                        .electionTimeout(Timeouts.ABOVE_PAUSES)
                         .heartbeatInterval(Duration.ofMillis(50))
                         .closeTimeout(Duration.ofMillis(200))
                         .build())
                 .build();
         node.start();
-        await().atMost(PATIENCE).until(() -> node.status().isLeader());
+        await().until(() -> node.status().isLeader());
         LocalCluster.get(node.propose(bytes("a")));
         return node;
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -152,6 +153,7 @@ class HashRestartsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @DisplayName("survives a declared deployment and its rollback, and resumes")
+    @Tag("long")
     void deployment(boolean snapshots) {
         for (int version : List.of(1, 0, 2)) {
             for (Server server : cluster.servers()) {
@@ -228,6 +230,7 @@ class HashRestartsTest {
 
     @Test
     @DisplayName("reports a difference without a majority on every node, through snapshots and restarts")
+    @Tag("long")
     void recorded() {
         long index = miscount(follower(0), follower(1));
         cluster.servers().forEach(server -> assertReports(server, index));
@@ -251,6 +254,7 @@ class HashRestartsTest {
 
     @Test
     @DisplayName("appends one entry while two voters keep differing")
+    @Tag("long")
     void twoVoters() {
         replaceCluster(2, 0, SupportedLevels.DEFAULT);
         long index = miscount(follower(0));
@@ -320,6 +324,7 @@ class HashRestartsTest {
 
     @Test
     @DisplayName("pauses for a declaration at level 4, until level 5 is active")
+    @Tag("long")
     void declarationAtLevelFour() {
         replaceCluster(3, 0, LEVEL_FOUR);
         cluster.supportAllLevels();

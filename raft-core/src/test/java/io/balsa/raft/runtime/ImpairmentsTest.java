@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -68,6 +69,7 @@ class ImpairmentsTest {
                 "QUARANTINED",
                 "DISK_STALLED"
             })
+    @Tag("long")
     void aFollowerAnswersByItsRow(Impairment row) {
         start(3);
         long follower = cluster.follower();
@@ -111,6 +113,7 @@ class ImpairmentsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void aDiskThatIsSlowButCompletesItsWritesIsNotStalled(boolean withMetrics) {
         counts = withMetrics;
         start(3);

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The trial of a migration, which the test ends by letting the leader's snapshot agent run. */
@@ -188,6 +189,7 @@ class LevelTrialTest {
     }
 
     @Test
+    @Tag("long")
     void commandsAndLogTimeGoOnDuringALongUnpausedTrial() {
         databases.get(leader).trial = (UnpausedTrial) () -> triedSums.add(0L);
         CompletableFuture<Levels> activation = activate();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("ListeningTest: Before it bootstraps, an empty self-managed node")
@@ -72,6 +73,7 @@ final class ListeningTest {
     }
 
     @Test
+    @Tag("long")
     void listensForFiveElectionTimeoutsIfTheTransportReportsNoTime() {
         start(Map.of());
 
@@ -82,6 +84,7 @@ final class ListeningTest {
     }
 
     @Test
+    @Tag("long")
     void outlastsTheReconnectionToTheSlowestInitialMember() {
         start(Map.of("local:2", Duration.ofSeconds(40), "local:3", Duration.ofSeconds(10)));
 

@@ -13,6 +13,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.event.EventLogger;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.LocalNetwork;
 import java.io.IOException;
@@ -76,7 +77,7 @@ public final class LocalCluster implements AutoCloseable {
     private final SortedMap<Integer, RaftNode> nodes = new TreeMap<>();
     private Optional<EventLogger> events = Optional.empty();
     private RaftConfig config = RaftConfig.builder()
-            .electionTimeout(Duration.ofMillis(300))
+            .electionTimeout(Timeouts.ABOVE_PAUSES)
             .heartbeatInterval(Duration.ofMillis(50))
             .build();
 
@@ -154,14 +155,13 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     int awaitLeader() {
-        return await().atMost(PATIENCE).until(this::leader, Optional::isPresent).orElseThrow();
+        return await().until(this::leader, Optional::isPresent).orElseThrow();
     }
 
     /** Waits for a leader that a quorum confirms. On a busy machine, the first leader may be deposed before it serves. */
     int awaitServingLeader() {
         AtomicInteger serving = new AtomicInteger();
-        await().atMost(PATIENCE)
-                .ignoreExceptionsMatching(e -> e.getCause() instanceof NotLeaderException)
+        await().ignoreExceptionsMatching(e -> e.getCause() instanceof NotLeaderException)
                 .until(() -> {
                     serving.set(awaitLeader());
                     get(node(serving.get()).barrier());

@@ -30,6 +30,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Log time on a node whose clock and agents the test drives. */
@@ -231,6 +232,7 @@ final class LogTimeTest {
     }
 
     @Test
+    @Tag("long")
     void aDeadlineThatAdvanceNeverHandlesIsReportedOnce() {
         start(SupportedLevels.DEFAULT);
         alarms.beforeAdvance = () -> alarms.pending.add(0L);

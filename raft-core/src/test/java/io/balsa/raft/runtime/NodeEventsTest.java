@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime;
 
-import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
 import static io.balsa.raft.runtime.LocalCluster.applied;
 import static io.balsa.raft.runtime.LocalCluster.get;
 import static io.balsa.raft.runtime.SteppedNode.bytes;
@@ -79,7 +78,7 @@ class NodeEventsTest {
     }
 
     private void awaitAll(EventType... types) {
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(seen()).contains(types));
+        await().untilAsserted(() -> assertThat(seen()).contains(types));
     }
 
     @Test
@@ -111,15 +110,11 @@ class NodeEventsTest {
         try (RaftNode joiner =
                 cluster.builder(4, new LocalCluster.Journal()).join().build()) {
             joiner.start();
-            await().atMost(PATIENCE)
-                    .until(() -> succeeds(() -> get(cluster.node(cluster.awaitServingLeader())
-                            .membership()
-                            .addLearner(4, "local:4"))));
+            await().until(() -> succeeds(() ->
+                    get(cluster.node(cluster.awaitServingLeader()).membership().addLearner(4, "local:4"))));
             awaitAll(EventType.SNAPSHOT_STARTED, EventType.SNAPSHOT_COMPLETED, EventType.SNAPSHOT_APPLIED);
-            await().atMost(PATIENCE)
-                    .until(() -> succeeds(() -> get(cluster.node(cluster.awaitServingLeader())
-                            .membership()
-                            .remove(4))));
+            await().until(() -> succeeds(() ->
+                    get(cluster.node(cluster.awaitServingLeader()).membership().remove(4))));
             awaitAll(EventType.MEMBER_ADDED, EventType.MEMBER_REMOVED);
         }
     }
@@ -160,7 +155,7 @@ class NodeEventsTest {
 
     /** The node campaigns in vain. When it returns, its log is behind, so it gets no votes. */
     private void cutOffAFollower(LocalCluster cluster) {
-        await().atMost(PATIENCE).until(() -> {
+        await().until(() -> {
             int leader = cluster.awaitServingLeader();
             NodeId follower = NodeId.of(leader % 3 + 1);
             int lost = of((int) follower.value(), ElectionEvent.Lost.class).size();
@@ -168,11 +163,10 @@ class NodeEventsTest {
                 cluster.network().cut(NodeId.of(other), follower);
                 cluster.network().cut(follower, NodeId.of(other));
             }
-            await().atMost(PATIENCE)
-                    .until(() ->
-                            of((int) follower.value(), ElectionEvent.Lost.class).size() > lost);
+            await().until(() ->
+                    of((int) follower.value(), ElectionEvent.Lost.class).size() > lost);
             applied(cluster.node(leader), "meanwhile");
-            await().atMost(PATIENCE).until(() -> seen().contains(EventType.WARNING));
+            await().until(() -> seen().contains(EventType.WARNING));
             cluster.network().heal();
             cluster.awaitServingLeader();
             return seen().containsAll(List.of(EventType.VOTE_DENIED, EventType.MESSAGE_FAILED));
@@ -202,7 +196,7 @@ class NodeEventsTest {
             for (int i = 0; i < 150; i++) {
                 applied(cluster.node(1), "c" + i);
             }
-            await().atMost(PATIENCE).until(() -> seen().contains(EventType.SNAPSHOT_CREATED));
+            await().until(() -> seen().contains(EventType.SNAPSHOT_CREATED));
         }
 
         List<RaftEvent> all = List.copyOf(events);

@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime;
 
-import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
 import static io.balsa.raft.runtime.LocalCluster.applied;
 import static io.balsa.raft.runtime.LocalCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +10,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.metrics.Latencies;
 import io.balsa.raft.metrics.MetricVisitor;
 import io.balsa.raft.metrics.RaftMetrics;
@@ -28,6 +28,7 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeMetricsTest {
 
     private static final RaftConfig CONFIG = RaftConfig.builder()
-            .electionTimeout(Duration.ofMillis(500))
+            .electionTimeout(Timeouts.ABOVE_PAUSES)
             .heartbeatInterval(Duration.ofMillis(50))
             .maxCommandBytes(1000)
             .snapshots(
@@ -49,10 +50,11 @@ class NodeMetricsTest {
 
     @Test
     @DisplayName("match the work that the node has done")
+    @Tag("long")
     void isTrue() throws Exception {
         try (LocalCluster cluster = new LocalCluster(3).config(CONFIG).startAll()) {
             RaftNode leader = cluster.node(cluster.awaitServingLeader());
-            await().atMost(PATIENCE).until(() -> leader.levels().orElseThrow().library() == Levels.LATEST_LIBRARY);
+            await().until(() -> leader.levels().orElseThrow().library() == Levels.LATEST_LIBRARY);
             applied(leader, "after the new cluster's own entries");
             RaftMetrics before = leader.metrics();
             for (int i = 0; i < 100; i++) {
@@ -61,10 +63,9 @@ class NodeMetricsTest {
             get(leader.read(ReadPolicy.LINEARIZABLE, () -> 1));
             get(leader.read(ReadPolicy.LOCAL, () -> 1));
             assertThat(leader.propose(new byte[1001])).isCompletedExceptionally();
-            await().atMost(PATIENCE)
-                    .until(() -> leader.metrics().peers().stream()
-                                    .allMatch(peer -> peer.roundTrip().isPresent())
-                            && leader.metrics().snapshots().taken() > 0);
+            await().until(() -> leader.metrics().peers().stream()
+                            .allMatch(peer -> peer.roundTrip().isPresent())
+                    && leader.metrics().snapshots().taken() > 0);
 
             RaftMetrics now = leader.metrics();
 
@@ -125,6 +126,7 @@ class NodeMetricsTest {
 
     @Test
     @DisplayName("are also recorded by JDK Flight Recorder")
+    @Tag("long")
     void isRecorded() throws Exception {
         Path file = directory.resolve("node.jfr");
         try (Recording recording = new Recording()) {
@@ -136,7 +138,7 @@ class NodeMetricsTest {
                 for (int i = 0; i < 60; i++) {
                     applied(node, "c" + i);
                 }
-                await().atMost(PATIENCE).until(() -> node.metrics().snapshots().taken() > 0);
+                await().until(() -> node.metrics().snapshots().taken() > 0);
             }
             recording.stop();
             recording.dump(file);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,6 +83,7 @@ final class OlderPeersTest {
     /** At level 1, the log has no history id, so no frame has a stamp. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 5})
+    @Tag("long")
     void aNodeThatIsUpgradedAloneFollowsNoOlderLeader(int level) {
         create(new SupportedLevels(level, 1, 1));
         cluster.awaitLeader();

@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +69,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("long")
     void aBulkLoadSucceedsInOrderWhileReadsStayFast() {
         start(SteppedNode.config());
         propose(leader, 1500);
@@ -129,6 +131,7 @@ class OverloadTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void theOnlyCommandOfEachRemoteClientWaitsForItsTurn(boolean forwarded) {
         start(SteppedNode.config().forwardProposals(true));
         run(1000, 100);
@@ -166,6 +169,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("long")
     void aRemoteCommandKeepsItsPatienceBehindAWrapperOfTheNode() {
         start(SteppedNode.config());
         run(1000, 100);
@@ -261,6 +265,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("long")
     void withALimitTheCapacityIsServedInTimeAndTheRestIsRefused() {
         start(SteppedNode.config().maxQueueDelay(Duration.ofSeconds(1)));
 
@@ -280,6 +285,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("long")
     void aRemoteCommandWaitsBehindALocalBulkLoadButAFloodOfThemIsRefused() {
         start(SteppedNode.config());
         propose(leader, 500);
@@ -299,6 +305,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("long")
     void aRenewalWaitsNeitherForAFullQueueNorForASlowFollower() {
         UnaryOperator<StateMachine> leases = recorder -> new TimedStateMachine() {
             @Override
@@ -342,6 +349,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("long")
     void aSlowLeaderHandsOverWithoutFailingABulkLoadAndBacksOff() {
         start(SteppedNode.config());
         Arrays.fill(costMillis, 1);
@@ -363,6 +371,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("long")
     void aSlowLeaderStaysWhileItsClientsWaitForLessThanSeconds() {
         start(SteppedNode.config());
         Arrays.fill(costMillis, 1);
@@ -378,6 +387,7 @@ class OverloadTest {
 
     @ParameterizedTest
     @CsvSource({"true, false", "true, true", "false, false"})
+    @Tag("long")
     void aSlowLeaderThatFallsBehindItsClientsGivesWayIfItMay(boolean transfers, boolean refuses) {
         start(SteppedNode.config()
                 .transferWhenSlow(transfers)
@@ -392,6 +402,7 @@ class OverloadTest {
 
     @ParameterizedTest
     @CsvSource({"0, true", "5, false"})
+    @Tag("long")
     void aSlowLeaderThatRefusesRemoteCommandsStaysUntilTheirCallersWaitForLong(int waitedSeconds, boolean stays) {
         start(SteppedNode.config());
         Arrays.fill(costMillis, 1);
@@ -431,6 +442,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("long")
     void aSlightlySlowerLeaderStays() {
         start(SteppedNode.config());
         costMillis[leader] = 14;
@@ -508,6 +520,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("long")
     void aForwardedBulkLoadOutlastsTheForwardingTimeout() {
         start(SteppedNode.config().forwardProposals(true));
 

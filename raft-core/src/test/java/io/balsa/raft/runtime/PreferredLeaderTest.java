@@ -25,6 +25,7 @@ class PreferredLeaderTest {
     }
 
     @Test
+    @Tag("long")
     void withoutTheSettingALeaderKeepsItsPlace() {
         start(false, 9, 5);
 
@@ -37,6 +38,7 @@ class PreferredLeaderTest {
     }
 
     @Test
+    @Tag("long")
     void theLeadershipReturnsOnceARestartedVoterHasStayedReady() {
         start(true, 9, 5);
 
@@ -54,6 +56,7 @@ class PreferredLeaderTest {
     }
 
     @Test
+    @Tag("long")
     void aTieBreakerLeadsOnlyUntilAnotherVoterHasItsLog() {
         start(true, 9, 9);
         long first = cluster.awaitLeader();
@@ -90,6 +93,7 @@ class PreferredLeaderTest {
     }
 
     @Test
+    @Tag("long")
     void cleanDeploymentsDoNotLengthenTheWait() {
         start(true, 9, 5);
 
@@ -122,6 +126,7 @@ class PreferredLeaderTest {
     }
 
     @Test
+    @Tag("long")
     void aVoterThatAloneKeepsFallingBehindIsNotAsked() {
         start(true, 9, 5);
         var _ = cluster.node(1).transferLeadership(2);
@@ -137,6 +142,7 @@ class PreferredLeaderTest {
     }
 
     @Test
+    @Tag("long")
     void aVoterThatKeepsStallingAsTheLeaderIsAskedLessAndLessOften() {
         start(true, 9, 5);
         int stalls = 0;

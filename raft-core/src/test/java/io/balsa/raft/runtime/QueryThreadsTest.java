@@ -79,7 +79,7 @@ final class QueryThreadsTest {
         List<CompletableFuture<byte[]>> scans = Stream.generate(() -> node.query(ReadPolicy.LOCAL, bytes("scan")))
                 .limit(count)
                 .toList();
-        await().atMost(PATIENCE).until(() -> scanning.get() == expected);
+        await().until(() -> scanning.get() == expected);
         return scans;
     }
 
@@ -124,7 +124,7 @@ final class QueryThreadsTest {
                             .join());
             scanEnds.release();
 
-            await().atMost(PATIENCE).until(joined::isDone);
+            await().until(joined::isDone);
             assertThat(joined).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("would never end");
         }
     }
@@ -138,9 +138,8 @@ final class QueryThreadsTest {
         closing.start();
 
         assertThat(scan).failsWithin(PATIENCE).withThrowableThat().withCauseInstanceOf(NodeStoppedException.class);
-        await().atMost(PATIENCE)
-                .until(() -> Stream.of(closing.getStackTrace())
-                        .anyMatch(frame -> frame.getMethodName().equals("awaitQueries")));
+        await().until(() -> Stream.of(closing.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals("awaitQueries")));
         scanEnds.release();
         closing.join(PATIENCE.toMillis());
         assertThat(node.terminated()).isCompleted();

@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime;
 
-import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
 import static io.balsa.raft.runtime.LocalCluster.applied;
 import static io.balsa.raft.runtime.LocalCluster.get;
 import static io.balsa.raft.runtime.SteppedNode.bytes;
@@ -68,7 +67,7 @@ class RaftNodeTest {
             }
             for (int id = 1; id <= 3; id++) {
                 int server = id;
-                await().atMost(PATIENCE).until(() -> cluster.journal(server).equals(commands));
+                await().until(() -> cluster.journal(server).equals(commands));
             }
         }
     }
@@ -79,8 +78,7 @@ class RaftNodeTest {
         try (LocalCluster cluster = new LocalCluster(3).startAll()) {
             int leader = cluster.awaitLeader();
             int follower = leader % 3 + 1;
-            await().atMost(PATIENCE)
-                    .until(() -> cluster.node(follower).status().leader().isPresent());
+            await().until(() -> cluster.node(follower).status().leader().isPresent());
 
             CompletableFuture<Applied> refused = cluster.node(follower).propose(bytes("x"));
 
@@ -120,13 +118,12 @@ class RaftNodeTest {
 
             cluster.network().partition(Set.of(io.balsa.raft.cluster.NodeId.of(old)));
             CompletableFuture<Applied> lost = cluster.node(old).propose(bytes("lost"));
-            await().atMost(PATIENCE)
-                    .until(() -> cluster.leader().filter(id -> id != old).isPresent());
+            await().until(() -> cluster.leader().filter(id -> id != old).isPresent());
             applied(cluster.node(cluster.awaitLeader()), "after");
 
             assertThatThrownBy(() -> get(lost)).cause().isInstanceOf(OutcomeUnknownException.class);
             cluster.network().heal();
-            await().atMost(PATIENCE).until(() -> cluster.journal(old).equals(List.of("before", "after")));
+            await().until(() -> cluster.journal(old).equals(List.of("before", "after")));
         }
     }
 
@@ -144,7 +141,7 @@ class RaftNodeTest {
             cluster.awaitLeader();
             for (int id = 1; id <= 3; id++) {
                 int server = id;
-                await().atMost(PATIENCE).until(() -> cluster.journal(server).equals(List.of("kept")));
+                await().until(() -> cluster.journal(server).equals(List.of("kept")));
             }
         }
     }

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -235,6 +236,7 @@ final class RebuildTest {
     }
 
     @Test
+    @Tag("long")
     void aCorruptSnapshotIsReplacedByAPeersAlthoughChunksAreLost() {
         start(3);
         long victim = followerWithCorruptSnapshot();
@@ -250,6 +252,7 @@ final class RebuildTest {
     }
 
     @Test
+    @Tag("long")
     void aReplacementOverASlowLinkIsSentOnce() {
         start(3);
         followerWithCorruptSnapshot();

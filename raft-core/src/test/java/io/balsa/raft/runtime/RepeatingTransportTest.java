@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime;
 
-import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,9 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("RepeatingTransportTest: Real nodes on a transport that repeats frames")
+@Tag("long")
 class RepeatingTransportTest {
 
     /** Remembers the last append from each peer, and can deliver it again. Reports no dead peers. */
@@ -69,11 +70,10 @@ class RepeatingTransportTest {
                 nodes.keySet().forEach(RaftNode::start);
                 RaftNode leader = awaitLeader(() -> {});
                 NodeId dead = leader.identity().node();
-                await().atMost(PATIENCE)
-                        .until(() -> nodes.values().stream()
-                                        .filter(transport -> transport.lastAppends.containsKey(dead))
-                                        .count()
-                                == 2);
+                await().until(() -> nodes.values().stream()
+                                .filter(transport -> transport.lastAppends.containsKey(dead))
+                                .count()
+                        == 2);
 
                 nodes.remove(leader).close(); // the transport first, so that the leader cannot transfer leadership
                 leader.close();
@@ -88,8 +88,7 @@ class RepeatingTransportTest {
     }
 
     private RaftNode awaitLeader(Runnable meanwhile) {
-        return await().atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(20))
+        return await().pollInterval(Duration.ofMillis(20))
                 .until(
                         () -> {
                             meanwhile.run();

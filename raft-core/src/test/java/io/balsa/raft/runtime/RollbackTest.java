@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -189,6 +190,7 @@ class RollbackTest {
         "20, false, true",
         "20, true, true"
     })
+    @Tag("long")
     void theLastCopySurvivesTheRollbackOfAMajority(int laterWrites, boolean ownCompacted, boolean leaderCompacted) {
         MemoryStorage secondImage = image(second);
         cluster.awaitLeader(); // two followers that restart together could depose the leader

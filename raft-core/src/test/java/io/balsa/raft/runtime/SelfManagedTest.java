@@ -47,6 +47,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -154,6 +155,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void additionalNodesBecomeLearnersAndThenNothingChanges() {
         long leader = start(4, 5);
         long index = cluster.node(leader).status().membershipIndex();
@@ -169,6 +171,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void aNodeJoinsThroughAFollowerIfItCannotGreetTheLeader() {
         long leader = start();
         cluster.loses = message -> message.from().value() == 4 && message.to().value() == leader;
@@ -205,6 +208,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void aWipedNodeThatHasOnlyTheFirstEntriesIsNotElectedByAnother() {
         cluster = new SteppedCluster(SteppedNode.voters(1, 2, 3), ONE_ENTRY_AT_A_TIME, this::selfManaged);
         long survivor = cluster.awaitLeader();
@@ -232,6 +236,7 @@ final class SelfManagedTest {
 
     @ParameterizedTest(name = "restarted: {0}")
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void aWipedNodeThatHasOnlyTheFirstEntriesDoesNotOverwriteALaterMember(boolean restarted) {
         cluster = new SteppedCluster(SteppedNode.voters(1, 2, 3), ONE_ENTRY_AT_A_TIME, this::selfManaged);
         long leader = cluster.awaitLeader();
@@ -264,6 +269,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void anEarlierReleasesStoreWithOnlyTheFirstEntryIsNotElectedByAWipedNode() {
         long survivor = start();
         long partial = voterAfter(survivor);
@@ -279,6 +285,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void aBootstrapThatOnlyAnEmptyNodeKnowsToBeCommittedIsContinued() {
         start();
         EntryRun first = firstEntry();
@@ -325,6 +332,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void aLaterVoterWithDataObjectsToo() {
         long leader = start(4);
         long replaced = voterAfter(leader);
@@ -347,6 +355,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void aLeaderThatLacksVotersFindsTheWipedInitialMembers() {
         long leader = start(4);
         MembershipChange onlyFour = MembershipChange.begin()
@@ -380,6 +389,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void initialMembersThatAllReturnEmptyJoinTheirSuccessors() {
         outliveTheInitialMembers();
         long leader = cluster.awaitLeader();
@@ -407,6 +417,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void twoClustersReportEachOther() {
         outliveTheInitialMembers();
         long leader = cluster.awaitLeader();
@@ -426,6 +437,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void nodesWithDifferentInitialMembersDoNotBootstrap() {
         LongStream.of(3, 4, 5).forEach(id -> lists.put(id, SteppedNode.voters(1, 2, 3, 4, 5)));
         cluster = new SteppedCluster(SteppedNode.voters(1, 2, 3, 4, 5), CONFIG, parts -> {
@@ -445,6 +457,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void aWipedVoterGetsItsVoteBackWhileAnotherInitialMemberIsGone() {
         long leader = start(4);
         long gone = voterAfter(leader);
@@ -462,6 +475,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void aSilentVoterIsReplacedThenRemovedAndJoinsAgainAfterARestart() {
         long leader = start(4);
         long silent = voterAfter(leader);
@@ -499,6 +513,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void withoutASpareASilentVoterStays() {
         policy = policy.eligible(member -> {
             if (member.id().value() == 5) {
@@ -550,6 +565,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void aRemovedNodeStaysOutUntilItRestarts() {
         long leader = start(4);
         CompletableFuture<Membership> removal =
@@ -568,6 +584,7 @@ final class SelfManagedTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0, true", "0, 5, false", "5, 0, false"})
+    @Tag("long")
     void aRequestToJoinCountsOnlyWithAPositionOfThisHistory(long laterEntries, long laterTerms, boolean joins) {
         long leader = start();
         RaftStatus status = cluster.node(leader).status();
@@ -585,6 +602,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void aDelayedGreetingOfAnEarlierProcessDoesNotUndoARemoval() {
         long leader = start();
         cluster.loses = message -> message.from().value() == 4;
@@ -606,6 +624,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void aNodeThatRestartsJustAfterItsRemovalJoinsAgain() {
         long leader = start(4);
         cluster.stop(4);
@@ -625,6 +644,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void aDeposedLeaderDoesNotEndTheRequestsOfARemovedNode() {
         config = SteppedNode.config().preVote(true).checkQuorum(false).build();
         long deposed = start(4);
@@ -654,6 +674,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void aNodeAsksAgainIfTheEntryThatAddedItIsOverwritten() {
         long first = start();
         cluster.loses =
@@ -669,6 +690,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void aLearnerThatWasRemovedWhileCutOffSaysSo() {
         start(4);
         cluster.loses = message -> message.from().value() == 4 || message.to().value() == 4;
@@ -694,6 +716,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void aMemberThatMovedKeepsItsStoredAddressAndSaysSo() {
         long leader = start(4);
         cluster.stop(4);
@@ -709,6 +732,7 @@ final class SelfManagedTest {
 
     @ParameterizedTest(name = "the leader: {0}")
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void aSpareTakesTheVoteOfADemotedNode(boolean demotesLeader) {
         long leader = start(4);
         long demoted = demotesLeader ? leader : voterAfter(leader);
@@ -736,6 +760,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void thePolicyWaitsForAnOperatorsChange() {
         long leader = start(4);
         CompletableFuture<Membership> waiting =
@@ -753,6 +778,7 @@ final class SelfManagedTest {
     }
 
     @Test
+    @Tag("long")
     void aPauseOutlastsARestartOfAllNodes() {
         long first = start(4);
         CompletableFuture<Void> onFollower =

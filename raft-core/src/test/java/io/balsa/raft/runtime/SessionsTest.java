@@ -146,8 +146,7 @@ class SessionsTest {
         assertThatThrownBy(() -> get(session.propose(bytes("e")))).cause().isInstanceOf(SessionExpiredException.class);
         for (int id = 1; id <= 3; id++) {
             int server = id;
-            await().atMost(LocalCluster.PATIENCE)
-                    .untilAsserted(() -> assertThat(cluster.journal(server)).containsExactly("a", "b", "c", "d"));
+            await().untilAsserted(() -> assertThat(cluster.journal(server)).containsExactly("a", "b", "c", "d"));
         }
     }
 

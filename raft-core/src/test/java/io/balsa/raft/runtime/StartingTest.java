@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime;
 
-import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
 import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +18,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.fixtures.Threads;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
@@ -193,7 +193,7 @@ class StartingTest {
     @DisplayName("many times in one process gives independent nodes, which leave no threads behind")
     void manyInOneProcess() throws Exception {
         RaftConfig spinning = RaftConfig.builder()
-                .electionTimeout(Duration.ofMillis(300))
+                .electionTimeout(Timeouts.ABOVE_PAUSES)
                 .heartbeatInterval(Duration.ofMillis(50))
                 .idleStrategy(IdleStrategy.SPIN)
                 .build();
@@ -210,7 +210,7 @@ class StartingTest {
         }
         clusters.forEach(LocalCluster::close);
 
-        await().atMost(PATIENCE).until(() -> Threads.named("raft-").isEmpty());
+        await().until(() -> Threads.named("raft-").isEmpty());
     }
 
     @Test

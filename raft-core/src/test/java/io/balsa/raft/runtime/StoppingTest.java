@@ -15,6 +15,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.fixtures.Threads;
+import io.balsa.raft.fixtures.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,7 +57,7 @@ class StoppingTest {
     @AfterEach
     void noThreadIsLeft() {
         release.countDown();
-        await().atMost(PATIENCE).until(() -> threadsOfNodes().isEmpty());
+        await().until(() -> threadsOfNodes().isEmpty());
     }
 
     private static RaftException failureOf(CompletableFuture<?> future) {
@@ -136,6 +138,7 @@ class StoppingTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     @DisplayName("while eight threads send requests completes each request exactly once")
+    @Tag("long")
     void whileProposing(int size) throws Exception {
         try (LocalCluster cluster = new LocalCluster(size).startAll()) {
             RaftNode node = cluster.node(cluster.awaitLeader());
@@ -174,20 +177,20 @@ class StoppingTest {
     @DisplayName("returns in time if the state machine hangs, and fails all pending requests")
     void hangingStateMachine() {
         RaftConfig config = RaftConfig.builder()
-                .electionTimeout(Duration.ofMillis(300))
+                .electionTimeout(Timeouts.ABOVE_PAUSES)
                 .heartbeatInterval(Duration.ofMillis(50))
                 .closeTimeout(Duration.ofMillis(200))
                 .build();
         try (LocalCluster cluster = new LocalCluster(1).config(config)) {
             RaftNode node = cluster.builder(1, this::block).build();
             node.start();
-            await().atMost(PATIENCE).until(() -> node.status().isLeader());
+            await().until(() -> node.status().isLeader());
             CompletableFuture<?> applying = node.propose(bytes("a"));
-            await().atMost(PATIENCE).until(() -> blocked.getCount() == 0);
+            await().until(() -> blocked.getCount() == 0);
             CompletableFuture<?> committed = node.propose(bytes("b"));
             CompletableFuture<?> local = node.read(ReadPolicy.LOCAL, () -> "x");
             CompletableFuture<?> linearizable = node.read(ReadPolicy.LINEARIZABLE, () -> "x");
-            await().atMost(PATIENCE).until(() -> node.status().commitIndex() == 4); // a no-op, a membership, a, b
+            await().until(() -> node.status().commitIndex() == 4); // a no-op, a membership, a, b
 
             node.close();
 
@@ -197,8 +200,7 @@ class StoppingTest {
             assertThat(failureOf(linearizable)).isInstanceOf(NodeStoppedException.class);
             assertThat(node.terminated()).isCompleted();
             release.countDown();
-            await().atMost(PATIENCE)
-                    .until(() -> threadsOfNodes().stream().noneMatch(name -> name.startsWith("raft-1")));
+            await().until(() -> threadsOfNodes().stream().noneMatch(name -> name.startsWith("raft-1")));
             assertThat(applied.get()).isEqualTo(1);
         }
     }
@@ -228,7 +230,7 @@ class StoppingTest {
             RaftNode node = cluster.builder(1, faulty).build();
             CompletableFuture<Void> closed = node.terminated().whenComplete((nothing, failure) -> node.close());
             node.start();
-            await().atMost(PATIENCE).until(() -> node.status().isLeader());
+            await().until(() -> node.status().isLeader());
 
             CompletableFuture<?> proposal = node.propose(bytes("x"));
 
@@ -251,7 +253,7 @@ class StoppingTest {
                     .callbackExecutor(executor)
                     .build();
             node.start();
-            await().atMost(PATIENCE).until(() -> node.status().isLeader());
+            await().until(() -> node.status().isLeader());
             CountDownLatch hold = new CountDownLatch(1);
             executor.execute(() -> awaitQuietly(hold));
             CompletableFuture<?> done = node.propose(bytes("x"))

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** More comes than a node may hold: it says so, stays within its budget, and recovers by itself. */
@@ -50,6 +51,7 @@ class TinyBudgetTest {
 
     @Test
     @DisplayName("keeps committing while a follower is stopped, and sends that follower at most one window")
+    @Tag("long")
     void oneFollowerIsStopped() {
         try (SteppedCluster cluster = new SteppedCluster(3, TINY)) {
             long leader = cluster.awaitLeader();

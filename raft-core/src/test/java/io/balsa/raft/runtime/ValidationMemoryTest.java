@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +41,7 @@ final class ValidationMemoryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3 << 20, LARGE_BYTES})
+    @Tag("long")
     void aCommandThatDoesNotFitBesideOneInValidationIsRefusedUnvalidated(int size) {
         AtomicInteger validations = new AtomicInteger();
         List<CompletableFuture<Applied>> meanwhile = new ArrayList<>();
@@ -83,6 +85,7 @@ final class ValidationMemoryTest {
     }
 
     @Test
+    @Tag("long")
     void twoUnrelatedShortagesDoNotRefuseARecurringCommandForGood() {
         cluster.validators.put(leader, command -> {
             throw new OutOfMemoryError("test");

@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime;
 
-import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
 import static io.balsa.raft.runtime.LocalCluster.applied;
 import static io.balsa.raft.runtime.LocalCluster.get;
 import static io.balsa.raft.runtime.SteppedNode.bytes;
@@ -20,6 +19,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.typed.Codec;
@@ -60,7 +60,7 @@ class WatchesTest {
 
     private static CompletableFuture<byte[]> parked(RaftNode node, String known) {
         CompletableFuture<byte[]> watch = node.awaitChange(bytes("q"), bytes(known), HOUR);
-        await().atMost(PATIENCE).until(((Watch<byte[]>) watch)::isParked);
+        await().until(((Watch<byte[]>) watch)::isParked);
         return watch;
     }
 
@@ -109,6 +109,7 @@ class WatchesTest {
 
     @Test
     @DisplayName("follows a follower's state across the loss of the leader, without going back")
+    @Tag("long")
     void failover() throws Exception {
         cluster = new LocalCluster(3).startAll();
         int leader = cluster.awaitServingLeader();
@@ -119,7 +120,7 @@ class WatchesTest {
         cluster.stop(leader);
         int last = write(50);
 
-        await().atMost(PATIENCE).until(() -> seen.contains(last));
+        await().until(() -> seen.contains(last));
         assertThat(seen).isSorted().doesNotHaveDuplicates();
         assertThat(error).isNotDone();
     }
@@ -141,10 +142,11 @@ class WatchesTest {
 
     @Test
     @DisplayName("sees a change that arrives as a snapshot")
+    @Tag("long")
     void restored() throws Exception {
         cluster = new LocalCluster(3)
                 .config(RaftConfig.builder()
-                        .electionTimeout(Duration.ofMillis(500))
+                        .electionTimeout(Timeouts.ABOVE_PAUSES)
                         .heartbeatInterval(Duration.ofMillis(50))
                         .snapshots(SnapshotConfig.builder().trailingEntries(0).build())
                         .build())
@@ -154,7 +156,7 @@ class WatchesTest {
         get(follower.awaitLeader());
         CompletableFuture<byte[]> watch = parked(follower, "0");
         cluster.network().partition(Set.of(NodeId.of(leader % 3 + 1)));
-        await().atMost(PATIENCE).until(() -> follower.status().leader().isEmpty());
+        await().until(() -> follower.status().leader().isEmpty());
         applied(cluster.node(leader), "c");
         get(cluster.node(leader).snapshots().trigger());
 
@@ -175,6 +177,7 @@ class WatchesTest {
 
     @Test
     @DisplayName("gives each caller its own array")
+    @Tag("long")
     void ownArray() throws Exception {
         RaftNode node = single();
         CompletableFuture<byte[]> first = parked(node, "0");
@@ -202,6 +205,7 @@ class WatchesTest {
     @Test
     @DisplayName(
             "delays neither commands nor other subscribers if its subscriber blocks, and then skips to the last answer")
+    @Tag("long")
     void blocked() throws Exception {
         RaftNode node = single();
         CompletableFuture<Void> gate = new CompletableFuture<>();
@@ -214,16 +218,16 @@ class WatchesTest {
         var unusedToo = subscribe(node, "q", fast::add);
 
         try {
-            await().atMost(PATIENCE).until(() -> !slow.isEmpty());
+            await().until(() -> !slow.isEmpty());
             for (int i = 0; i < 10; i++) {
                 applied(node, "c");
             }
-            await().atMost(PATIENCE).until(() -> fast.contains("10"));
+            await().until(() -> fast.contains("10"));
         } finally {
             gate.complete(null);
         }
 
-        await().atMost(PATIENCE).until(() -> slow.equals(List.of("0", "10")));
+        await().until(() -> slow.equals(List.of("0", "10")));
     }
 
     @Tag("long")
@@ -242,13 +246,13 @@ class WatchesTest {
                 }
             }));
         });
-        await().atMost(PATIENCE).until(() -> node.metrics().queues().reads() == 10_000);
+        await().until(() -> node.metrics().queues().reads() == 10_000);
 
         applied(node, "c");
         get(CompletableFuture.allOf(changes.toArray(CompletableFuture<?>[]::new)));
 
         assertThat(errors).allMatch(error -> error.cancel(false));
-        await().atMost(PATIENCE).until(() -> node.metrics().queues().reads() == 0);
+        await().until(() -> node.metrics().queues().reads() == 0);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.message.InstallSnapshot;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A witness that has skipped entries by a marker still gives its group a quorum. */
@@ -14,6 +15,7 @@ class WitnessCatchUpTest {
     private WitnessCluster cluster;
 
     @Test
+    @Tag("long")
     void aWitnessWhoseRepliesToASnapshotAreLostCatchesUpLater() {
         cluster = new WitnessCluster(3, 3);
         long leader = cluster.leader();

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,6 +97,7 @@ class WitnessDiskTest {
     }
 
     @Test
+    @Tag("long")
     void healthNamesTheAwaitedReplicaOnlyWhileCommandsAreRefused() {
         startWithShortWitness(3);
         assertThat(cluster.problems(leader, Kind.PEER_LAGS)).noneMatch(problem -> problem.contains("refusing"));
@@ -116,6 +118,7 @@ class WitnessDiskTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void commandsResumeOnlyOnceAReplicaHasItsSnapshot(boolean leaderRestarts) {
         start(3, SnapshotConfig.builder().trailingEntries(2));
         cluster.stepped.stop(follower);
@@ -151,6 +154,7 @@ class WitnessDiskTest {
     }
 
     @Test
+    @Tag("long")
     void aWitnessThatNoQuorumNeedsDropsItsLogAndStopsNothing() {
         startWithShortWitness(5);
         cluster.stepped.stop(follower);
@@ -193,6 +197,7 @@ class WitnessDiskTest {
     }
 
     @Test
+    @Tag("long")
     void aSlowReplicaBesideASmallWitnessSetsThePaceAndFailsNoCommand() {
         start(3, SnapshotConfig.builder());
         cluster.witnessFreeBytes = LITTLE_SPACE;

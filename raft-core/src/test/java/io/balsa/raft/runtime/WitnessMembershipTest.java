@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No membership change gives a group two witnesses, or leaves committed entries with too few full voters. */
@@ -87,6 +88,7 @@ class WitnessMembershipTest {
     }
 
     @Test
+    @Tag("long")
     void whileAReplicaIsDownOnlyAFullVoterReplacesTheWitness() {
         start(3, 3);
         cluster.stepped.stop(3 - leader);
@@ -120,6 +122,7 @@ class WitnessMembershipTest {
     }
 
     @Test
+    @Tag("long")
     void aDeadReplicaIsReplacedWhileTheWitnessIsNearlyFull() {
         start(3, 3);
         cluster.stepped.stop(3 - leader);

@@ -36,6 +36,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -220,6 +221,7 @@ class WriteComparisonTest {
                 "a={\"x\":1,\"y\":null} | a={\"x\":1,\"y\":2}"
             })
     @DisplayName("names the command on every node, and keeps all of them ready")
+    @Tag("long")
     void reported(String command) {
         start();
 
@@ -313,6 +315,7 @@ class WriteComparisonTest {
 
     @Test
     @DisplayName("keeps its report through snapshots and restarts, until it is accepted")
+    @Tag("long")
     void accepted() {
         start();
         long index = run("a=$");

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -113,6 +114,7 @@ class SessionRequestTest {
 
     @Test
     @DisplayName("is rejected or round-trips for random bytes")
+    @Tag("long")
     void refusesRandomBytes() {
         long seed = 20_261_122;
         Random random = new Random(seed);

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,6 +76,7 @@ class RowTreeTest {
     /** The sizes give one, two and three levels. At 3,908 keys, the root has just been split. */
     @ParameterizedTest
     @ValueSource(ints = {40, 64, 700, 3_908, 20_000})
+    @Tag("long")
     void treeAndItsCapturesAgreeWithTreeMap(int keys) {
         Random random = new Random(keys);
         Pair live = new Pair();

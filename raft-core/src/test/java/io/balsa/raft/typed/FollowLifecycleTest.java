@@ -20,7 +20,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(20)
+@Timeout(60)
 @DisplayName("FollowLifecycleTest: A follow of a local node")
 final class FollowLifecycleTest {
 

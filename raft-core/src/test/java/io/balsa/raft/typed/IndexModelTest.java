@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Checks indexes against the {@link IndexModel}. Random commands write rows, also while they scan, and a quarter of them fail. Views and
  * snapshots are used later. A restore may go to a build that declares its indexes in another order, and cursors move with it.
  */
+@Tag("long")
 class IndexModelTest {
 
     private static final List<String> TEXTS =

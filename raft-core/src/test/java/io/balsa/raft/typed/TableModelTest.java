@@ -22,10 +22,12 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs random commands with ranges, failures and restores against a sorted map, while snapshots hold earlier states. */
+@Tag("long")
 class TableModelTest {
 
     private static final class Machine extends Bare {

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("TableViewsTest: A view of the tables")
@@ -238,6 +239,7 @@ class TableViewsTest {
     }
 
     @Test
+    @Tag("long")
     void helperOfAQueryCanConsumeAScanButNotReadTheTable() {
         QueryHandler view = capture();
         propose(() -> fill(2)).join();
@@ -283,6 +285,7 @@ class TableViewsTest {
     }
 
     @Test
+    @Tag("long")
     void workerOfAQuerysParallelStreamCannotReadTheCurrentSize() {
         QueryHandler view = capture();
         CompletableFuture<Long> size = new CompletableFuture<>();

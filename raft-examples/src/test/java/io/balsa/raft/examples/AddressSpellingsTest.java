@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class AddressSpellingsTest {
 
     @AutoClose
-    private final Nodes nodes = new Nodes("shop").timingMillis(300, 30);
+    private final Nodes nodes = new Nodes("shop");
 
     @TempDir
     private Path directory;

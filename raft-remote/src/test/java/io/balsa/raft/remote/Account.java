@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandValidator;
 import io.balsa.raft.QueryHandler;
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.fixtures.Ports;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.transport.http.HttpTransport;
@@ -34,13 +34,12 @@ final class Account implements StateMachine, QueryHandler, CommandValidator {
 
     private long total;
 
-    /** A cluster in memory. It has the default timeouts, so that its leader stays in place on a busy machine. */
+    /** A cluster in memory, whose leader stays in place on a busy machine. */
     static RaftCluster<Account> cluster(int size, Supplier<Account> accounts) {
-        RaftConfig defaults = RaftConfig.defaults();
+
         return RaftCluster.<Account>of(size, accounts)
                 .customize(node -> node.cluster(CLUSTER))
-                .config(config -> config.electionTimeout(defaults.electionTimeout())
-                        .heartbeatInterval(defaults.heartbeatInterval()));
+                .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
     }
 
     static RaftNode.Builder node(int id, Path directory, int port) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The library's own requests complete while the application's callbacks do not. */
-@Timeout(30)
+@Timeout(60)
 @Tag("long")
 class BlockedCallbacksTest {
 

@@ -25,12 +25,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client keeps running while its group gets another history. */
 @Timeout(60)
+@Tag("long")
 final class ClientsAcrossHistoriesTest {
 
     private static final byte[] TOTAL = "total".getBytes(UTF_8);

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every operation over TLS, with no, wrong, insufficient and sufficient credentials. */
-@Timeout(30)
+@Timeout(60)
 @Tag("long")
 class CredentialsMatrixTest {
 

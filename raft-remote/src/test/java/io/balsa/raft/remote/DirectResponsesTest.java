@@ -23,6 +23,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What must still hold when callers send requests themselves, and the selector thread reads the responses. */
 @Timeout(60)
+@Tag("long")
 class DirectResponsesTest {
 
     private static final long LONG_NANOS = TimeUnit.MINUTES.toNanos(2);

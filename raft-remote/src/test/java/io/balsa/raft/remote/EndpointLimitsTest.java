@@ -17,11 +17,12 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(20)
+@Timeout(60)
 class EndpointLimitsTest {
 
     private static final int ROUTES = 12;
@@ -39,6 +40,7 @@ class EndpointLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void fullRoutesRefuseMoreAndLeaveTheProbesServed() throws Exception {
         CountDownLatch busy = new CountDownLatch(ROUTES * PER_ROUTE);
         CountDownLatch release = new CountDownLatch(1);
@@ -62,6 +64,7 @@ class EndpointLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void aClientThatReadsOnlyAfterItsUploadGetsTheRefusal() throws IOException {
         int port = resources.own(builder.start()).port().orElseThrow();
 
@@ -74,6 +77,7 @@ class EndpointLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void neitherServerDropsTheStartOfAPathWithTwoSlashes() throws IOException {
         int own = resources.own(builder.start()).port().orElseThrow();
         int mounted = mount();

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @DisplayName("ExpiringCertificateTest: A client certificate near its expiry")
 @Timeout(90)
+@Tag("long")
 class ExpiringCertificateTest {
 
     private static final String TOKEN = "0123456789abcdef";
@@ -82,7 +83,7 @@ class ExpiringCertificateTest {
 
             Files.copy(renewed.key(), own.key(), REPLACE_EXISTING);
             Files.copy(renewed.certificate(), own.certificate(), REPLACE_EXISTING);
-            await().atMost(Duration.ofMinutes(1)).until(() -> {
+            await().until(() -> {
                 group.propose(Codec.int64().encode(0L)).join();
                 assertThat(admin.members(endpoint.uri())).isNotEmpty();
                 return Instant.now().isAfter(expiry.plusSeconds(4));

@@ -10,6 +10,7 @@ import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.http.AccessControl;
@@ -28,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +37,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The routes of a host that runs groups 0 and 7 and has deleted group 8. The tenant may use only group 7. */
-@Timeout(30)
+@Timeout(60)
+@Tag("long")
 class HostEndpointTest {
 
     private static final String SUFFIX = "-0123456789abcdef";
@@ -205,7 +208,7 @@ class HostEndpointTest {
                 RaftClient client = RaftClient.builder()
                         .cluster("shop")
                         .seeds(plain.uri().toString())
-                        .timeout(Duration.ofMillis(500))
+                        .timeout(Timeouts.ABOVE_PAUSES)
                         .build()) {
             assertThat(send(plain, "none", "GET /health/live")).startsWith("503");
             assertThat(send(plain, "none", "POST /admin/host/drain")).contains("not enabled");

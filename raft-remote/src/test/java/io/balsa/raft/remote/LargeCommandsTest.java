@@ -12,6 +12,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftSession;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.http.AccessControl;
 import io.balsa.raft.remote.http.Limits;
@@ -22,7 +23,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -44,7 +45,6 @@ class LargeCommandsTest {
 
     private final Nodes nodes = resources
             .own(new Nodes(Account.CLUSTER))
-            .timingMillis(1000, 100)
             .config(config -> config.maxCommandBytes(LIMIT).maxPendingBytes(1 << 20));
 
     private final AtomicInteger uploads = new AtomicInteger();
@@ -54,6 +54,7 @@ class LargeCommandsTest {
     private final CompletableFuture<Void> slowValidation = new CompletableFuture<>();
 
     @Test
+    @Tag("long")
     void theLimitOfTheNodeIsEnough() {
         RemoteGroup group = groupAt(resources.own(builder().start()));
 
@@ -75,6 +76,7 @@ class LargeCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void explicitLimitsKeepTheirMeaning() {
         RemoteGroup group =
                 groupAt(resources.own(builder().limits(Limits.defaults()).start()));
@@ -129,6 +131,7 @@ class LargeCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void aClientUploadsEachCommandOnceAndOnlyToTheLeader() throws IOException {
         List<RaftNode> all = start(3);
         mount(all.get(1));
@@ -146,10 +149,11 @@ class LargeCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void aTimeoutSaysWhatToRaise() {
         RaftEndpoint endpoint = resources.own(builder().start());
         RemoteGroup group = resources
-                .own(client(endpoint).timeout(Duration.ofSeconds(1)).build())
+                .own(client(endpoint).timeout(Timeouts.ABOVE_PAUSES).build())
                 .group(0);
         await().ignoreExceptions().until(() -> group.propose(deposit(5 << 20)).join() != null);
         CompletableFuture<Void> released = stall(nodes.leader());
@@ -159,6 +163,7 @@ class LargeCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void aNodeWhoseAllowanceIsInUseDoesNotValidateTheRetries() {
         RaftNode node = start(1).get(0);
         RaftSession session = RaftSession.open(node.sessions()).join();
@@ -174,6 +179,7 @@ class LargeCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void theLeaderGoesOnWhileItValidatesAForwardedCommandAndKeepsTheOrder() {
         nodes.config(config -> config.forwardProposals(true));
         List<RaftNode> all = start(3);
@@ -192,6 +198,7 @@ class LargeCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void aCommandWhoseLeaderChangesDuringItsValidationIsAppliedOnce() {
         nodes.config(config -> config.forwardProposals(true));
         List<RaftNode> all = start(3);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Clients that reach two nodes only through a TCP load balancer. */
-@Timeout(30)
+@Timeout(60)
 @Tag("long")
 class LoadBalancerTest {
 

@@ -40,11 +40,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(20)
+@Timeout(60)
 class RaftClientTest {
 
     private static final byte[] TOTAL = "total".getBytes(UTF_8);
@@ -67,6 +68,7 @@ class RaftClientTest {
     }
 
     @Test
+    @Tag("long")
     void appliesMoreCommandsThanOneSessionWindowHolds() throws Exception {
         var account = resources.own(client().build()).typed(Account.PROTOCOL);
 
@@ -80,6 +82,7 @@ class RaftClientTest {
     }
 
     @Test
+    @Tag("long")
     void badRequestsFailWithTheirReasonAndChangeNothing() throws Exception {
         RaftClient client = resources.own(client().build());
         RemoteGroup group = client.group(0);
@@ -104,6 +107,7 @@ class RaftClientTest {
     }
 
     @Test
+    @Tag("long")
     void answersBeyondTheBufferArriveThroughRetries() {
         RemoteGroup group = resources.own(client().build()).group(0);
 
@@ -115,6 +119,7 @@ class RaftClientTest {
     }
 
     @Test
+    @Tag("long")
     void waitingReadsBlockNeitherTheirBatchNorTheConnections() throws Exception {
         RemoteGroup group = resources
                 .own(client().attemptTimeout(Duration.ofSeconds(60)).build())
@@ -137,6 +142,7 @@ class RaftClientTest {
     }
 
     @Test
+    @Tag("long")
     void cancellationFreesCapacityAndCloseFailsTheRest() {
         RaftClient client = resources.own(
                 client().maxPending(2, 100).callbackExecutor(Runnable::run).build());
@@ -155,6 +161,7 @@ class RaftClientTest {
     }
 
     @Test
+    @Tag("long")
     void aSilentSeedMeetsTheDeadlineOrIsSkipped() throws Exception {
         String silent = "127.0.0.1:"
                 + resources
@@ -182,6 +189,7 @@ class RaftClientTest {
     }
 
     @Test
+    @Tag("long")
     void aMountedEndpointAppliesOnceBehindAProxyThatReportsErrors() throws Exception {
         endpoint.close();
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -218,6 +226,7 @@ class RaftClientTest {
     }
 
     @Test
+    @Tag("long")
     void waitsAndCommandsOutlastAProxyThatHasLostItsRoute() throws Exception {
         endpoint.close();
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ class SharedSessionTest {
 
     @ParameterizedTest
     @CsvSource({"false, false, 1", "false, true, 1", "false, true, 1050", "true, false, 1050", "true, true, 1"})
+    @Tag("long")
     void afterATimeoutAQueuedCommandObeysTheSettingOfTheNodeBehindAWrappedChannel(
             boolean remote, boolean typed, int position) {
         Function<byte[], CompletableFuture<?>> proposer = proposer(remote, typed);
@@ -62,6 +64,7 @@ class SharedSessionTest {
     }
 
     @Test
+    @Tag("long")
     void aClientsOwnSessionKeepsItsLateCommandsAfterACancellation() {
         RemoteGroup group = connect();
         group.propose(new byte[1]).join();

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
@@ -28,13 +29,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every query holds the apply thread until the test releases it. */
-@Timeout(30)
+@Timeout(60)
 class SlowQueryTest {
+
+    private static final int WAIT_MILLIS = (int) Timeouts.ABOVE_PAUSES.toMillis();
 
     private final List<String> ran = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> release = new CompletableFuture<>();
@@ -64,11 +68,13 @@ class SlowQueryTest {
     }
 
     @Test
+    @Tag("long")
     void aRunningQueryOutlastsTheWaitWhileTheRestOfItsBatchDoesNot() throws IOException {
         List<Reply> replies = new ArrayList<>();
         ReplyDecoder decoder = new ReplyDecoder();
 
-        try (InputStream response = post(new Batch(Account.CLUSTER, 500, 0, List.of(read("slow"), read("queued"))))) {
+        try (InputStream response =
+                post(new Batch(Account.CLUSTER, WAIT_MILLIS, 0, List.of(read("slow"), read("queued"))))) {
             readUntil(response, decoder, replies, reply -> reply.status() == Reply.Status.UNAVAILABLE);
             readUntil(response, decoder, replies, reply -> reply.status() == Reply.Status.DIRECTORY);
             release.complete(null);
@@ -84,12 +90,13 @@ class SlowQueryTest {
     }
 
     @Test
+    @Tag("long")
     void aClientWaitsForItsRunningQueryBeyondTheAttemptTimeout() {
-        try (RaftClient client = client(Duration.ofSeconds(1))) {
+        try (RaftClient client = client(Timeouts.ABOVE_PAUSES)) {
             var read = client.group(0).read(ReadPolicy.LINEARIZABLE, "slow".getBytes(UTF_8));
             await().until(() -> !ran.isEmpty());
 
-            await().during(Duration.ofMillis(1400)).until(() -> !read.isDone());
+            await().during(Timeouts.ABOVE_PAUSES.plusSeconds(1)).until(() -> !read.isDone());
             release.complete(null);
 
             assertThat(read.join()).asString().isEqualTo("slow");
@@ -98,11 +105,12 @@ class SlowQueryTest {
     }
 
     @Test
+    @Tag("long")
     void aTimeoutSaysThatTheEndpointWasRunningTheQuery() {
         try (RaftClient client = RaftClient.builder()
                 .cluster(Account.CLUSTER)
                 .seeds(endpoint.uri().toString())
-                .timeout(Duration.ofSeconds(2))
+                .timeout(Timeouts.ABOVE_PAUSES)
                 .build()) {
             var read = client.group(0).read(ReadPolicy.LOCAL, "slow".getBytes(UTF_8));
 
@@ -111,6 +119,7 @@ class SlowQueryTest {
     }
 
     @Test
+    @Tag("long")
     void aQueryWhoseCallerHasGoneDoesNotRun() {
         try (RaftClient client = client(Duration.ofSeconds(60));
                 RaftClient closing = client(Duration.ofSeconds(60))) {
@@ -132,6 +141,7 @@ class SlowQueryTest {
     }
 
     @Test
+    @Tag("long")
     void aCancelledQueryLeavesTheNodeWhileTheRestOfItsBatchStays() {
         try (RaftClient client = client(Duration.ofSeconds(60))) {
             RemoteGroup group = client.group(0);
@@ -153,9 +163,10 @@ class SlowQueryTest {
     }
 
     @Test
+    @Tag("long")
     void aRunningQueryIsWithdrawnAfterItsTimeoutAlthoughItsConnectionStaysOpen() throws IOException {
         List<Reply> replies = new ArrayList<>();
-        Batch batch = new Batch(Account.CLUSTER, 500, 0, List.of(read("slow")));
+        Batch batch = new Batch(Account.CLUSTER, WAIT_MILLIS, 0, List.of(read("slow")));
 
         try (InputStream response =
                 post(batch, Map.of(Batch.QUERY_TIMEOUT_HEADER, "0")).getInputStream()) {

@@ -3,7 +3,9 @@ package io.balsa.raft.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
@@ -31,7 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A remote command waits behind local commands, which the test lets through one by one. */
-@Timeout(30)
+@Timeout(60)
+@Tag("long")
 class WaitingCommandTest {
     private static final int WAIT_MILLIS = 1000;
     private static final int LOCAL_COMMANDS = 1000;
@@ -46,6 +49,9 @@ class WaitingCommandTest {
                 .cluster("queue")
                 .id(1)
                 .member(1, "n1")
+                .config(RaftConfig.builder()
+                        .electionTimeout(Timeouts.ABOVE_PAUSES)
+                        .build())
                 .storage(new MemoryStorage())
                 .transport(new LocalNetwork(1).transport())
                 .stateMachine(command -> {
@@ -71,17 +77,17 @@ class WaitingCommandTest {
 
     @Test
     void keepsItsPlaceWhileTheNodeMakesProgress() {
-        CompletableFuture<List<Reply.Status>> replies = post(/* patienceMillis= */ 60_000);
+        CompletableFuture<List<Reply.Status>> replies =
+                post((int) Timeouts.ABOVE_PAUSES.toMillis(), /* patienceMillis= */ 60_000);
 
-        await().pollInterval(Duration.ofMillis(10))
-                .during(Duration.ofMillis(WAIT_MILLIS * 3 / 2))
+        await().pollInterval(Duration.ofMillis(100))
+                .during(Timeouts.ABOVE_PAUSES.plusSeconds(2))
                 .until(() -> step() && !replies.isDone());
         permits.release(LOCAL_COMMANDS);
 
         assertThat(replies.join()).containsExactly(Reply.Status.OK);
     }
 
-    @Tag("long")
     @Test
     void keepsItsPlaceDuringALongCommandOfTheLeader() {
         CompletableFuture<List<Reply.Status>> replies = post(/* patienceMillis= */ 60_000);
@@ -110,7 +116,7 @@ class WaitingCommandTest {
     void endsWithItsAttemptAtAFollowerThatAppliesEntriesButLags() {
         Semaphore slow = new Semaphore(0);
         AtomicLong slowId = new AtomicLong();
-        try (Nodes nodes = new Nodes("queue").timingMillis(1000, 100).config(config -> config.forwardProposals(true))) {
+        try (Nodes nodes = new Nodes("queue").config(config -> config.forwardProposals(true))) {
             IntStream.rangeClosed(1, 3)
                     .forEach(id -> nodes.start(nodes.builder(id, 3).stateMachine(command -> {
                         slow.acquireUninterruptibly(id == slowId.get() ? 1 : 0);
@@ -144,8 +150,12 @@ class WaitingCommandTest {
     }
 
     private CompletableFuture<List<Reply.Status>> post(int patienceMillis) {
+        return post(WAIT_MILLIS, patienceMillis);
+    }
+
+    private CompletableFuture<List<Reply.Status>> post(int waitMillis, int patienceMillis) {
         Item item = new Item(Item.Kind.SESSION, 0, 0, new SessionRequest.KeepAlive(1, 0).encode());
-        byte[] batch = new Batch("queue", WAIT_MILLIS, 0, List.of(item)).encode();
+        byte[] batch = new Batch("queue", waitMillis, 0, List.of(item)).encode();
         return CompletableFuture.supplyAsync(() -> statusesOf(batch, patienceMillis));
     }
 

@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.remote.http.Limits;
 import io.balsa.raft.remote.http.Response;
 import io.balsa.raft.remote.protocol.Batch;
@@ -43,7 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches of one node. */
-@Timeout(30)
+@Timeout(60)
 @Tag("long")
 class WatchTest {
 
@@ -207,7 +208,7 @@ class WatchTest {
                 .queries((group, query) -> new byte[0])
                 .start());
         RaftClient client =
-                resources.own(builder(endpoint).timeout(Duration.ofSeconds(2)).build());
+                resources.own(builder(endpoint).timeout(Timeouts.ABOVE_PAUSES).build());
         for (int i = 1; i <= 10; i++) {
             var _ = client.group(0).awaitChange(new byte[60_000], new byte[0], LONG);
             awaitWatches(i);
@@ -439,8 +440,7 @@ class WatchTest {
     }
 
     private void awaitWatches(int count) {
-        await().pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(2))
+        await().pollInterval(Duration.ofMillis(2))
                 .until(() -> node.metrics().queues().reads() == count);
     }
 

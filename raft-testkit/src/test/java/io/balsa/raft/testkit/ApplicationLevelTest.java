@@ -13,6 +13,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import java.io.IOException;
@@ -63,7 +64,7 @@ class ApplicationLevelTest {
 
     @RegisterExtension
     private final RaftCluster<Recorder> cluster = RaftCluster.of(3, Recorder::new)
-            .config(config -> config.forwardProposals(true))
+            .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES).forwardProposals(true))
             .customize(node -> node.applicationLevels(1, 3));
 
     @Test
@@ -101,6 +102,7 @@ class ApplicationLevelTest {
     }
 
     @Test
+    @Tag("long")
     void aFollowerThatHasNotAppliedTheActivationForwardsTheCommand() {
         RaftNode follower = cluster.node(cluster.followers().get(0));
         CompletableFuture<Boolean> blocked = new CompletableFuture<>();
@@ -122,7 +124,7 @@ class ApplicationLevelTest {
 
     @Test
     void aLeaderOfTheOldBuildNeverGetsAnEarlyCommand() {
-        try (Nodes nodes = new Nodes("mixed").timingMillis(300, 30).config(config -> config.forwardProposals(true))) {
+        try (Nodes nodes = new Nodes("mixed").config(config -> config.forwardProposals(true))) {
             RaftNode old = nodes.start(nodes.builder(1, 3));
             nodes.start(nodes.builder(2, 3));
             RaftNode upgraded =

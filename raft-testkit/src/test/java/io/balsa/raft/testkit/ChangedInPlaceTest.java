@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.transport.LocalNetwork;
@@ -15,6 +16,7 @@ import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.TypedStateMachine;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node cannot undo a change inside the object of a declared state, so every kind of test reports it. */
@@ -115,13 +117,15 @@ class ChangedInPlaceTest {
     }
 
     @Test
+    @Tag("long")
     void aClusterFailsAtTheEndOfItsTest() {
         assertThatThrownBy(() -> overdrawCluster(Style.IN_PLACE)).hasMessageContaining(FINDING);
         assertThatCode(() -> overdrawCluster(Style.SETS_A_COPY)).doesNotThrowAnyException();
     }
 
     private void overdrawCluster(Style style) {
-        RaftCluster<Account> cluster = RaftCluster.of(1, () -> new Account(style));
+        RaftCluster<Account> cluster = RaftCluster.of(1, () -> new Account(style))
+                .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
         cluster.beforeEach(null);
         try {
             assertThatThrownBy(PROTOCOL.client(cluster).propose(-1L)::join)
@@ -132,6 +136,7 @@ class ChangedInPlaceTest {
     }
 
     @Test
+    @Tag("long")
     void aSimulationBlamesTheCommand() {
         assertThat(simulation(Style.IN_PLACE).run().failures()).singleElement().satisfies(failure -> {
             assertThat(failure.toString()).contains(FINDING);

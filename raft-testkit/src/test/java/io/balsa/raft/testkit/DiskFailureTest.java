@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("DiskFailureTest: A file storage on a faulty disk")
@@ -28,6 +29,7 @@ class DiskFailureTest {
 
     @Test
     @DisplayName("reports the file and the cause of any failed operation, and does not use the disk again")
+    @Tag("long")
     void anyOperation() {
         Map<String, Integer> failures = new TreeMap<>();
         for (int operation = 0; ; operation++) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Tests file sets (snapshots that consist of several files) under a power cut or an I/O error at every disk operation.
  */
+@Tag("long")
 class FileSetCrashTest {
 
     private static final int SEEDS = Integer.getInteger("files.crashSeeds", 1);
@@ -89,7 +90,6 @@ class FileSetCrashTest {
         assertThat(store.files("file")).hasSize(1 + store.files("snapshot").size());
     }
 
-    @Tag("long")
     @ParameterizedTest
     @EnumSource(SimulatedDisk.Crash.class)
     void aCommittedFileSetSurvivesAndAnyOtherIsWholeOrAbsent(SimulatedDisk.Crash mode) throws IOException {
@@ -118,7 +118,6 @@ class FileSetCrashTest {
         }
     }
 
-    @Tag("long")
     @ParameterizedTest
     @EnumSource(SimulatedDisk.Crash.class)
     void anInterruptedDiscardCanBeRepeatedAndKeepsTheVoteAndTheFormerLogEnd(SimulatedDisk.Crash mode)

@@ -13,6 +13,7 @@ import io.balsa.raft.typed.TimedTypedStateMachine;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -120,6 +121,7 @@ class IndexesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"COMMAND", "EXPIRE", "NEXT_DEADLINE", "LEVEL_CHANGE"})
+    @Tag("long")
     void changedIndexThatTheRulesReadFailsEverySeed(Reader reader) {
         int oldLevel = reader == Reader.LEVEL_CHANGE ? 2 : 1;
 
@@ -134,6 +136,7 @@ class IndexesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"QUERY", "COMMAND_AT_LEVEL_2"})
+    @Tag("long")
     void indexThatNoRuleOfTheOldLevelReadsMayChange(Reader reader) {
         simulation(() -> new Rows("by-x", modulo(7), reader))
                 .upgradeFrom(() -> new Rows("by-x", modulo(5), Reader.QUERY), 1, 2)
@@ -142,6 +145,7 @@ class IndexesTest {
     }
 
     @Test
+    @Tag("long")
     void indexMayBeDroppedAndAnotherAdded() {
         simulation(() -> new Rows("by-y", modulo(7), Reader.COMMAND))
                 .upgradeFrom(() -> new Rows("by-x", modulo(5), Reader.COMMAND), 1, 1)
@@ -150,6 +154,7 @@ class IndexesTest {
     }
 
     @Test
+    @Tag("long")
     void unchangedIndexThatCommandsReadPasses() {
         Supplier<Rows> build = () -> new Rows("by-x", modulo(5), Reader.COMMAND);
 

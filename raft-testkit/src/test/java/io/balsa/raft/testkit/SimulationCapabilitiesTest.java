@@ -122,6 +122,7 @@ class SimulationCapabilitiesTest {
 
     @Test
     @DisplayName("finds an applyAll that disagrees with apply")
+    @Tag("long")
     void comparesBatches() {
         assertThat(failuresOf(WrongBatches::new)).containsExactly(Kind.DIVERGENCE);
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("SimulationClosesTest: A simulation closes every state machine and snapshot writer once")
@@ -65,6 +66,7 @@ class SimulationClosesTest {
 
     @Test
     @DisplayName("after a run that passes")
+    @Tag("long")
     void passing() {
         Simulation.of(Database::new)
                 .state(database -> database.closed)

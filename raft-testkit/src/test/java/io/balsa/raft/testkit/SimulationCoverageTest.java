@@ -13,6 +13,7 @@ import io.balsa.raft.typed.StateTable;
 import io.balsa.raft.typed.TypedStateMachine;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("SimulationCoverageTest: A simulation of a box office")
@@ -66,6 +67,7 @@ class SimulationCoverageTest {
     }
 
     @Test
+    @Tag("long")
     void passesAlthoughItSellsOut() {
         SimulationReport report = selling("a", "b").seeds(1, 2).run();
 
@@ -74,6 +76,7 @@ class SimulationCoverageTest {
     }
 
     @Test
+    @Tag("long")
     void blamesTheCommandsIfNoneSucceeds() {
         SimulationFailure failure = failureOf(selling(
                 () -> new BoxOffice() {
@@ -89,6 +92,7 @@ class SimulationCoverageTest {
     }
 
     @Test
+    @Tag("long")
     void runsAtTheHighestLevelThatACommandRequires() {
         Simulation<BoxOffice> simulation = selling("a", "2a", "3a");
 
@@ -103,6 +107,7 @@ class SimulationCoverageTest {
     }
 
     @Test
+    @Tag("long")
     void keepsThatLevelThroughRestores() {
         Simulation.of(Tickets.Second::new)
                 .commands(Tickets::command)
@@ -112,6 +117,7 @@ class SimulationCoverageTest {
     }
 
     @Test
+    @Tag("long")
     void runsAtANamedLevelThatNoCommandRequires() {
         SimulationFailure failure = failureOf(selling("a")
                 .applicationLevel(4)
@@ -122,6 +128,7 @@ class SimulationCoverageTest {
     }
 
     @Test
+    @Tag("long")
     void namesTheInvariantThatThrowsAndKeepsItsException() {
         AssertionError thrown = new AssertionError("overbooked");
 
@@ -138,6 +145,7 @@ class SimulationCoverageTest {
     }
 
     @Test
+    @Tag("long")
     void runsNoStateMachineOnItsWitness() {
         Simulation<BoxOffice> simulation = selling("a", "b", "2c").servers(3).witness();
 

@@ -71,6 +71,7 @@ class SimulationTest {
 
     @Test
     @DisplayName("has a different hash if commands or results differ")
+    @Tag("long")
     void hashCoversCommandsAndResults() {
         SimulationReport empty = returning(new byte[0]).run();
         SimulationReport other = returning(new byte[1]).run();
@@ -93,6 +94,7 @@ class SimulationTest {
 
     @Test
     @DisplayName("needs no options, and uses the requested number of servers")
+    @Tag("long")
     void servers() {
         for (int servers : new int[] {1, 2, 5}) {
             Simulation.of(Counting::new).servers(servers).seeds(1, 2).run().assertPassed();
@@ -148,6 +150,7 @@ class SimulationTest {
 
     @Test
     @DisplayName("ends if the progress listener throws")
+    @Tag("long")
     void listenerThrows() {
         for (int threads = 1; threads <= 2; threads++) {
             Simulation<Counting> simulation = counting()

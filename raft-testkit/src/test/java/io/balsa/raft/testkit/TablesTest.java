@@ -8,6 +8,7 @@ import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.testkit.SimulationFailure.Kind;
 import io.balsa.raft.testkit.junit.RaftCluster;
@@ -177,7 +178,8 @@ class TablesTest {
     class InATestCluster {
 
         @RegisterExtension
-        final RaftCluster<Rows> cluster = RaftCluster.of(1, () -> new Rows(UNREADABLE, 1));
+        final RaftCluster<Rows> cluster = RaftCluster.of(1, () -> new Rows(UNREADABLE, 1))
+                .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
         @Test
         void unreadableRowStopsTheNode() {

@@ -17,6 +17,7 @@ import io.balsa.raft.benchmarks.protobuf.ShopMessages.Change;
 import io.balsa.raft.benchmarks.protobuf.ShopMessages.Find;
 import io.balsa.raft.benchmarks.protobuf.ShopMessages.Order;
 import io.balsa.raft.benchmarks.protobuf.ShopMessages.Receipt;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.typed.Codec;
 import java.io.ByteArrayInputStream;
@@ -244,7 +245,8 @@ final class ProtobufGuideTest {
     final class OnThreeNodes {
 
         @RegisterExtension
-        final RaftCluster<Shop> cluster = RaftCluster.of(3, Shop::new);
+        final RaftCluster<Shop> cluster =
+                RaftCluster.of(3, Shop::new).config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
         @Test
         @DisplayName("keeps invalid, empty and newer commands out of the log, and serves the others through a failover")

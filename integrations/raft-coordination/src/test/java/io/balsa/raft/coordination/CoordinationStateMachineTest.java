@@ -191,6 +191,7 @@ class CoordinationStateMachineTest {
     }
 
     @Test
+    @Tag("long")
     void limitsTheStoredBytesAndGivesThemBack() {
         grant(1);
         for (int i = 0; i < 2047; i++) {

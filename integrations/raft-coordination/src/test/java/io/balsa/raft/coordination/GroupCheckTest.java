@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -92,6 +93,7 @@ class GroupCheckTest {
     }
 
     @Test
+    @Tag("long")
     void aTimedWrapperNeedsNoQueries() {
         locallyAndRemotely(
                 new WithoutQueries(new CoordinationStateMachine(), /* usesTime= */ true),

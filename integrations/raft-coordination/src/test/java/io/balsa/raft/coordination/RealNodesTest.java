@@ -9,6 +9,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
@@ -38,7 +39,7 @@ class RealNodesTest {
 
     @RegisterExtension
     final RaftCluster<CoordinationStateMachine> cluster = RaftCluster.of(3, CoordinationStateMachine::new)
-            .config(config -> config.forwardProposals(true).electionTimeout(Duration.ofSeconds(1)));
+            .config(config -> config.forwardProposals(true).electionTimeout(Timeouts.ABOVE_PAUSES));
 
     @Test
     void worksOnFollowers() {
@@ -96,7 +97,7 @@ class RealNodesTest {
         try (Coordinator holder = Coordinator.of(cluster.node(isolated));
                 Coordinator waiter =
                         Coordinator.of(cluster.node(cluster.followers().get(0)))) {
-            Lease lease = holder.lease(Duration.ofSeconds(2)).join();
+            Lease lease = holder.lease(Timeouts.ABOVE_PAUSES).join();
             holder.put("key", "", lease).join();
             CompletableFuture<Void> lost = holder.lock("lock", lease, "").join().lost();
             CompletableFuture<Boolean> lostBefore =
@@ -110,6 +111,7 @@ class RealNodesTest {
     }
 
     @Test
+    @Tag("long")
     void aHoldAndItsQueueSurviveARestartFromSnapshots() {
         try (Coordinator coordinator = Coordinator.of(cluster)) {
             Lease lease = coordinator.lease(LONG).join();
@@ -212,7 +214,7 @@ class RealNodesTest {
         }
 
         try (Coordinator coordinator = Coordinator.of(leader)) {
-            Lease bystander = coordinator.lease(Duration.ofSeconds(3)).join();
+            Lease bystander = coordinator.lease(Timeouts.ABOVE_PAUSES).join();
             await().atMost(LONG)
                     .ignoreException(CoordinationException.class)
                     .until(() -> keysOf(leader).isEmpty());

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.remote.protocol.Batch;
@@ -46,7 +47,7 @@ class RemoteHandoverTest {
 
     @RegisterExtension
     final RaftCluster<CoordinationStateMachine> cluster = RaftCluster.of(3, CoordinationStateMachine::new)
-            .config(config -> config.electionTimeout(Duration.ofSeconds(1)));
+            .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final AtomicInteger requests = new AtomicInteger();
@@ -150,6 +151,6 @@ class RemoteHandoverTest {
     }
 
     private static ConditionFactory soon() {
-        return await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(2));
+        return await().pollInterval(Duration.ofMillis(2));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How nodes and remote clients tell renewals from other commands. */
@@ -25,6 +26,7 @@ class RenewalPriorityTest {
     }
 
     @Test
+    @Tag("long")
     void aLeaseSurvivesWhileOnlyRenewalsPass() {
         ScriptedCluster cluster = new ScriptedCluster();
         Coordinator coordinator = cluster.connect();

@@ -14,7 +14,6 @@ import io.balsa.raft.typed.StateTable;
 import io.balsa.raft.typed.TypedClient;
 import io.balsa.raft.typed.TypedStateMachine;
 import java.sql.Timestamp;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -119,10 +118,7 @@ final class ExactValuesOnNodesTest {
     private void startAt(int level) throws Exception {
         node = nodes.start(nodes.builderAtLevelOne(1, 1).applicationLevels(1, 2).stateMachine(new Service()));
         client = PROTOCOL.client(nodes.leader());
-        await().pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(10))
-                .ignoreExceptions()
-                .until(() -> activate(level).library() == level);
+        await().ignoreExceptions().until(() -> activate(level).library() == level);
     }
 
     @Test

@@ -30,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The check of a table's rows, over seeded random nests of containers. {@code -Dcodec.seeds=N} tries more. */
@@ -147,6 +148,7 @@ final class NestedRowsPropertyTest {
     }
 
     @Test
+    @Tag("long")
     void aRowThatKeepsItsDataIsAccepted() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Row row = new Row(new Nests(seed).good(3));

@@ -37,6 +37,7 @@ final class ShortcutTest {
             CodecComparison.codecsOf(Witness.class).get(0);
 
     @Test
+    @Tag("long")
     void generatedAndMutatedInputsHaveTheSameOutcomeWithoutTheShortcut() {
         compare(3, 1000);
     }

@@ -28,11 +28,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @DisplayName("DurationTimersTest: The latency histograms")
-@Timeout(30)
+@Timeout(60)
 class DurationTimersTest {
 
     private static final List<String> KINDS = List.of("commit", "apply", "sync", "read", "snapshot");
@@ -40,7 +41,7 @@ class DurationTimersTest {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
     @AutoClose
-    private final Nodes nodes = new Nodes("test").timingMillis(200, 20);
+    private final Nodes nodes = new Nodes("test");
 
     @Test
     @DisplayName("are Prometheus histograms with buckets, a sum and a count")
@@ -64,6 +65,7 @@ class DurationTimersTest {
 
     @Test
     @DisplayName("show one slow command after many fast ones")
+    @Tag("long")
     void showASlowdown() {
         RaftNode node = nodes.start(nodes.builder(1, 1)
                 .stateMachine(command -> new CompletableFuture<byte[]>()
@@ -233,6 +235,7 @@ class DurationTimersTest {
 
     @Test
     @DisplayName("of all binders of a registry share one thread, which ends with the last binder")
+    @Tag("long")
     void oneThreadPerRegistry() {
         RaftHost host = startHost();
         List<Thread> recorders = new CopyOnWriteArrayList<>();

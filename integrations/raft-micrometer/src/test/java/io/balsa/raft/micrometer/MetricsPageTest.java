@@ -27,18 +27,19 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Derives the page's tables from the series that running nodes and hosts publish. */
 @DisplayName("MetricsPageTest: docs/reference/metrics.md")
-@Timeout(30)
+@Timeout(60)
 class MetricsPageTest {
 
     private static final Path PAGE = Path.of("..", "..", "docs", "reference", "metrics.md");
 
     @AutoClose
-    private final Nodes nodes = new Nodes("test").timingMillis(200, 20);
+    private final Nodes nodes = new Nodes("test");
 
     @Test
     @DisplayName("lists every metric of a node, including those of a leader")
@@ -153,6 +154,7 @@ class MetricsPageTest {
 
     @Test
     @DisplayName("is right that only a replica that waits to be added counts as joining")
+    @Tag("long")
     void countsJoiningGroups() {
         RaftHost host = startCoordination();
         host.group(1).awaitLeader().join();

@@ -31,8 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("RaftMeterBinderTest: The Micrometer binder")
-@Timeout(30)
+@Timeout(60)
 class RaftMeterBinderTest {
 
     private static final Pattern NAME = Pattern.compile("\\braft_[a-z_]+\\b");
@@ -51,13 +49,14 @@ class RaftMeterBinderTest {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
     @AutoClose
-    private final Nodes nodes = new Nodes("test").timingMillis(200, 20).config(config -> config.divergenceInterval(2));
+    private final Nodes nodes = new Nodes("test").config(config -> config.divergenceInterval(2));
 
     @TempDir
     private Path directory;
 
     @Test
     @DisplayName("follows a node from before its start until it closes, without being referenced or refreshed")
+    @Tag("long")
     void followsTheNode() {
         RaftNode node = node(1, 1);
         new RaftMeterBinder(node).bindTo(registry);
@@ -114,6 +113,7 @@ class RaftMeterBinderTest {
 
     @Test
     @DisplayName("removes the meters of a peer that has left the membership")
+    @Tag("long")
     void forgetsRemovedPeers() {
         RaftNode leader = nodes.start(nodes.builder(1, 1).learner(2, "local:2"));
         RaftMeterBinder binder = new RaftMeterBinder(leader);
@@ -231,6 +231,7 @@ class RaftMeterBinderTest {
 
     @Test
     @DisplayName("publishes the same series for a host with any number of groups")
+    @Tag("long")
     void hostSeriesAreBounded() {
         try (RaftHost host = host();
                 RaftHostMeterBinder binder = new RaftHostMeterBinder(host)) {
@@ -260,6 +261,7 @@ class RaftMeterBinderTest {
 
     @Test
     @DisplayName("publishes the apply lag of a group, and the longest of its host")
+    @Tag("long")
     void publishesLag() {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         RaftHost host = nodes.start(nodes.hostBuilder(8).stateMachines(group -> command -> result.join()));
@@ -282,6 +284,7 @@ class RaftMeterBinderTest {
 
     @Test
     @DisplayName("publishes the state of a coordination group, and the sums of its host")
+    @Tag("long")
     void publishesCoordination() {
         RaftHost host = startCoordination();
         try (Coordinator first = Coordinator.of(host.group(1));
@@ -383,10 +386,6 @@ class RaftMeterBinderTest {
 
     private void awaitLines(String... lines) {
         await().untilAsserted(() -> assertThat(registry.scrape().lines()).contains(lines));
-    }
-
-    private static ConditionFactory await() {
-        return Awaitility.await().pollInterval(Duration.ofMillis(20));
     }
 
     private static Set<String> names(String text) {

@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A rollback indexes the whole open transaction again, so a replay must not roll back one long transaction many times. */
+@Tag("long")
 final class RocksBacklogTest {
 
     private static final int COMMANDS = 2_000;

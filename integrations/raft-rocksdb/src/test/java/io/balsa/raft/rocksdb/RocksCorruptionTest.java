@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +103,7 @@ final class RocksCorruptionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {".sst", ".blob", "MANIFEST"})
+    @Tag("long")
     void aFlippedBitAnywhereInAFileIsFound(String kind) throws IOException {
         fill();
         Path file = largest(kind);

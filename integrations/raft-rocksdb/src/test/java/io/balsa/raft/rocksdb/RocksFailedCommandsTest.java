@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +89,7 @@ final class RocksFailedCommandsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {5, 6})
+    @Tag("long")
     void failuresCommitsAndRestartsAgreeWithAModel(int level) {
         open();
         Call.ofCommand(level).enter();
@@ -118,6 +120,7 @@ final class RocksFailedCommandsTest {
     /** A rollback would take time in proportion to the open batch, and so several minutes here. */
     @Test
     @Timeout(60)
+    @Tag("long")
     void aSmallFailureCostsTheSameInALargeTransaction() {
         machine = new RocksStateMachine(directory, (batch, command) -> {
             batch.put(command.data(), new byte[1]);

@@ -3,6 +3,7 @@ package io.balsa.raft.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.typed.Codec;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ class RocksLargeCommandTest {
     @RegisterExtension
     final RaftCluster<RocksStateMachine> cluster = RaftCluster.byId(
                     1, id -> new RocksStateMachine(directory.resolve("node-" + id), RocksLargeCommandTest::apply))
-            .config(config -> config.maxCommandBytes(LIMIT));
+            .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES).maxCommandBytes(LIMIT));
 
     /** Replaces several values with the command, so that the batch outgrows what is retained. Returns their former size. */
     private static byte[] apply(RocksBatch batch, Command command) throws RocksDBException {

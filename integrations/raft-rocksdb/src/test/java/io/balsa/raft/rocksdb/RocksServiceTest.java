@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.StateContents;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
@@ -60,8 +61,9 @@ class RocksServiceTest {
     private RocksService<Long, Long, String, Long> service = new Total();
 
     @RegisterExtension
-    final RaftCluster<RocksStateMachine> cluster =
-            RaftCluster.byId(3, id -> service.stateMachine(directory.resolve("node-" + id)));
+    final RaftCluster<RocksStateMachine> cluster = RaftCluster.byId(
+                    3, id -> service.stateMachine(directory.resolve("node-" + id)))
+            .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
     private final TypedClient<Long, Long, String, Long> client = PROTOCOL.client(cluster);
 

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
@@ -77,6 +78,7 @@ final class RocksTimeTest implements DatabaseUnderTest<RocksStateMachine> {
     }
 
     @Test
+    @Tag("long")
     void conforms() {
         DatabaseConformance.assertConforms(this, directory);
     }

@@ -6,17 +6,20 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.RaftHealth;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 
+@Tag("long")
 final class RocksWriteComparisonTest {
 
     private static final Protocol<String, String, String, String> PROTOCOL =
@@ -27,9 +30,11 @@ final class RocksWriteComparisonTest {
 
     @RegisterExtension
     final RaftCluster<RocksStateMachine> cluster = RaftCluster.byId(
-            3,
-            id -> RocksService.of(PROTOCOL, (batch, command) -> execute(id, batch, command), (view, query) -> "")
-                    .stateMachine(directory.resolve("node-" + id)));
+                    3,
+                    id -> RocksService.of(
+                                    PROTOCOL, (batch, command) -> execute(id, batch, command), (view, query) -> "")
+                            .stateMachine(directory.resolve("node-" + id)))
+            .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
     /** Of a command {@code X | Y}, node 3 runs the steps {@code Y}, and the others run {@code X}. */
     private static String execute(long id, RocksBatch batch, String command) throws RocksDBException {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ class AddressPropertiesTest {
     @ParameterizedTest
     @MethodSource("io.balsa.raft.fixtures.Spellings#invalid")
     @DisplayName("refuse what the builders refuse")
+    @Tag("long")
     void refuse(String spelling) throws IOException {
         application(spelling)
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("is not an address"));

@@ -14,6 +14,7 @@ import io.balsa.raft.coordination.Coordinator;
 import io.balsa.raft.coordination.Hold;
 import io.balsa.raft.coordination.KeyValue;
 import io.balsa.raft.coordination.Lease;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.transport.Transport;
@@ -232,8 +233,8 @@ class CoordinationStarterTest {
             FunctionCounter lost =
                     meters.get("raft_coordinator_lost_leases_total").functionCounter();
             Coordinator coordinator = context.getBean(Coordinator.class);
-            coordinator.register("a", "", Duration.ofMillis(800));
-            coordinator.lease(Duration.ofMillis(800)).join();
+            coordinator.register("a", "", Timeouts.ABOVE_PAUSES);
+            coordinator.lease(Timeouts.ABOVE_PAUSES).join();
 
             context.getBean(RaftNode.class).close();
 
@@ -287,7 +288,7 @@ class CoordinationStarterTest {
             "balsa.node.data=" + directory.resolve("data" + id),
             "balsa.node.members.1=127.0.0.1:7001",
             "balsa.peers.listen=127.0.0.1:0",
-            "balsa.config.election-timeout=500ms",
+            "balsa.config.election-timeout=5s",
             "balsa.config.heartbeat-interval=50ms"
         };
     }

@@ -9,6 +9,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.coordination.CoordinationStateMachine;
 import io.balsa.raft.coordination.Coordinator;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.LocalNetwork;
 import java.time.Duration;
@@ -33,7 +34,7 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
 @Timeout(120)
 class FencedLockTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final LocalNetwork network = new LocalNetwork(1);
     private final HeldLocks heldLocks = new HeldLocks();
@@ -143,19 +144,18 @@ class FencedLockTest {
     @Tag("long")
     void isLost() throws Exception {
         start(3);
-        FencedLock lock = registry(0, Duration.ofSeconds(2)).obtain("a");
-        FencedLock remote = registry(0, Duration.ofSeconds(2)).obtain("a");
+        FencedLock lock = registry(0, Timeouts.ABOVE_PAUSES).obtain("a");
+        FencedLock remote = registry(0, Timeouts.ABOVE_PAUSES).obtain("a");
         long first = tokenOf(remote);
         acquire(lock);
         FutureTask<Long> waiter = inThread(() -> tokenOf(remote));
 
         isolate(0);
-        await().atMost(PATIENCE).until(() -> coordinators.stream().allMatch(each -> each.lostLeases() > 0));
+        await().until(() -> coordinators.stream().allMatch(each -> each.lostLeases() > 0));
         network.heal();
 
         assertThat(waiter.get()).isGreaterThan(lock.token());
-        await().atMost(PATIENCE)
-                .until(() -> coordinators.get(0).health().problems().isEmpty());
+        await().until(() -> coordinators.get(0).health().problems().isEmpty());
         assertThat(lock.isValid()).isFalse();
         assertThatThrownBy(lock::tryLock).hasMessageContaining("was lost");
         assertThatThrownBy(lock::lock).hasMessageContaining("was lost");
@@ -177,8 +177,7 @@ class FencedLockTest {
             isolate(leader);
             awaitLeader(1 - leader, events);
             network.heal();
-            await().atMost(PATIENCE)
-                    .until(() -> coordinators.get(leader).health().problems().isEmpty());
+            await().until(() -> coordinators.get(leader).health().problems().isEmpty());
         }
 
         assertThat(events).containsExactly("+0", "-0", "+1", "-1", "+0", "-0", "+1");
@@ -195,7 +194,7 @@ class FencedLockTest {
     }
 
     private static void awaitLeader(int index, List<String> events) {
-        await().atMost(PATIENCE).until(() -> String.join("", events).endsWith("+" + index));
+        await().until(() -> String.join("", events).endsWith("+" + index));
     }
 
     private void isolate(int index) {
@@ -212,7 +211,7 @@ class FencedLockTest {
     private void start(int size) {
         RaftConfig config = RaftConfig.builder()
                 .forwardProposals(true)
-                .electionTimeout(Duration.ofMillis(500))
+                .electionTimeout(Timeouts.ABOVE_PAUSES)
                 .heartbeatInterval(Duration.ofMillis(50))
                 .build();
         for (int id = 1; id <= size; id++) {

@@ -12,7 +12,6 @@ import io.balsa.raft.remote.RaftEndpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -83,8 +82,7 @@ class GuidePropertiesTest {
 
         List<RaftNode> nodes = List.of(start(soleVoter + block(1)), start(soleVoter + block(1)));
 
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> nodes.stream().allMatch(node -> node.health().ready()));
+        await().until(() -> nodes.stream().allMatch(node -> node.health().ready()));
         assertThat(nodes)
                 .map(node -> (int) node.propose(new byte[1]).join().result()[0])
                 .containsExactly(1, 1);
@@ -111,8 +109,7 @@ class GuidePropertiesTest {
         for (int id = 1; id <= 3; id++) {
             nodes.add(start(shared.replace("node.id=1", "node.id=" + id).replace("data/1", "data/" + id)));
         }
-        return await().atMost(Duration.ofMinutes(1))
-                .until(
+        return await().until(
                         () -> nodes.stream()
                                 .filter(node ->
                                         node.health().ready() && !node.status().isLeader())

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +51,7 @@ class HostClusterTest {
 
     private static final String TOKEN = "a-token-for-this-test";
     private static final List<Integer> GROUPS = List.of(0, 1, 7);
-    private static final ConditionFactory PATIENTLY = await().atMost(Duration.ofSeconds(60));
+    private static final ConditionFactory PATIENTLY = await();
 
     private final Map<Integer, ConfigurableApplicationContext> applications = new TreeMap<>();
     private final List<Member> members = new ArrayList<>();
@@ -246,7 +245,7 @@ class HostClusterTest {
                                 "balsa.endpoint.listen=127.0.0.1:0",
                                 "balsa.endpoint.admin=true",
                                 "balsa.endpoint.access-file=" + directory.resolve("access"),
-                                "balsa.config.election-timeout=500ms",
+                                "balsa.config.election-timeout=5s",
                                 "balsa.sharding.apply-threads=2")
                         .run("--spring.main.banner-mode=off", "--spring.main.lazy-initialization=true"));
     }

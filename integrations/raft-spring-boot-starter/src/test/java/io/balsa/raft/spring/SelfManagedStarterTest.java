@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,6 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 class SelfManagedStarterTest {
 
     private static final String PREFIX = "balsa.node.self-managed.";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final List<String> addresses = new ArrayList<>();
     private final List<ConfigurableApplicationContext> running = new ArrayList<>();
@@ -78,19 +76,18 @@ class SelfManagedStarterTest {
     void joinsAndReplaces() {
         ConfigurableApplicationContext first = start(1);
         RaftNode additional = start(4).getBean(RaftNode.class);
-        await().atMost(PATIENCE).until(() -> problems(first).contains("AWAITS_MEMBERS"));
+        await().until(() -> problems(first).contains("AWAITS_MEMBERS"));
         assertThat(health(first).getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
 
         ConfigurableApplicationContext second = start(2);
         start(3);
-        await().atMost(PATIENCE).until(() -> additional.health().ready());
+        await().until(() -> additional.health().ready());
         assertThat(additional.status().membership().isVoter(NodeId.of(4))).isFalse();
         first.close();
 
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(additional.status().membership().voters())
-                        .containsExactlyInAnyOrder(NodeId.of(2), NodeId.of(3), NodeId.of(4)));
-        await().atMost(PATIENCE).until(() -> health(second).getStatus().equals(Status.UP));
+        await().untilAsserted(() -> assertThat(additional.status().membership().voters())
+                .containsExactlyInAnyOrder(NodeId.of(2), NodeId.of(3), NodeId.of(4)));
+        await().until(() -> health(second).getStatus().equals(Status.UP));
     }
 
     @Test
@@ -207,8 +204,8 @@ class SelfManagedStarterTest {
                 .properties(
                         PREFIX + "address=" + addresses.get(id - 1),
                         PREFIX + "voters=3",
-                        PREFIX + "replace-after=2s",
-                        "balsa.config.election-timeout=500ms",
+                        PREFIX + "replace-after=10s",
+                        "balsa.config.election-timeout=5s",
                         "balsa.config.heartbeat-interval=50ms")
                 .run("--spring.main.banner-mode=off");
         running.add(context);

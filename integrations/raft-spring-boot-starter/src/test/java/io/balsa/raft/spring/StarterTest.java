@@ -307,6 +307,7 @@ class StarterTest {
         "balsa.endpoint.admin=true, balsa.endpoint.listen is not set"
     })
     @DisplayName("names a wrong property and stores nothing")
+    @Tag("long")
     void refusesBadProperties(String properties, String message) {
         node(properties.split(" ", -1))
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining(message));
@@ -462,8 +463,7 @@ class StarterTest {
                     leader.awaitLeader().get();
                     long index = leader.propose(new byte[1]).get().index();
 
-                    await().atMost(Duration.ofSeconds(30))
-                            .until(() -> second.getBean(RaftNode.class).status().appliedIndex() >= index);
+                    await().until(() -> second.getBean(RaftNode.class).status().appliedIndex() >= index);
                 }));
     }
 

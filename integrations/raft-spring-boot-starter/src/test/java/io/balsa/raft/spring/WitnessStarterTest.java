@@ -23,7 +23,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 class WitnessStarterTest {
 
     @AutoClose
-    private final Nodes nodes = new Nodes("test").timingMillis(300, 30);
+    private final Nodes nodes = new Nodes("test");
 
     @TempDir
     private Path directory;

@@ -72,6 +72,7 @@ final class ClosedStatementTest {
 
     @ParameterizedTest
     @MethodSource("uses")
+    @Tag("long")
     void everyUseOfTheStatementCounts(Reuse use) {
         try (SqliteStateMachine machine = machine(use)) {
             assertThat(failure(machine, "SELECT json(?)").orElseThrow()).hasMessageContaining("malformed JSON");
@@ -124,6 +125,7 @@ final class ClosedStatementTest {
     }
 
     @Test
+    @Tag("long")
     void aCommandThatCatchesBothSeesTheDriversException() {
         List<Throwable> caught = new ArrayList<>();
         try (SqliteStateMachine machine = machine(statement -> caught.add(catchThrowable(statement::execute)))) {

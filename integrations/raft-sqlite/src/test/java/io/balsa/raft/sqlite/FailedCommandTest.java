@@ -89,6 +89,7 @@ final class FailedCommandTest {
             1 | INSERT INTO t VALUES (1, 1), (2, json('{'))
             1000 | INSERT INTO t VALUES (1, 1) -- reject
             """)
+    @Tag("long")
     void aFailedCommandLeavesNoTraceInItsBatch(int code, String sql) {
         aFailedCommandLeavesNoTraceAt(5, code, sql);
         aFailedCommandLeavesNoTraceAt(4, code, sql);
@@ -146,6 +147,7 @@ final class FailedCommandTest {
             5 | SELECT * FROM "malformed JSON"
             5 | SELECT json_object('odd')
             """)
+    @Tag("long")
     void otherErrorsStopTheNode(int libraryLevel, String sql) {
         Call.ofCommand(libraryLevel).enter();
         try (SqliteStateMachine machine = CARELESS.strict(file())) {

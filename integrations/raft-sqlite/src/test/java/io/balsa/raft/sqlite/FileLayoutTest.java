@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ final class FileLayoutTest {
     private Path directory;
 
     @Test
+    @Tag("long")
     void replicasWithDifferentPagesReadTheSameRows() {
         try (SqliteStateMachine first = PLAIN.strict(file());
                 SqliteStateMachine second = PLAIN.strict(directory.resolve("second.db"))) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -153,6 +154,7 @@ final class LateChecksTest {
                 "CREATE VIRTUAL TABLE f USING fts5 (a)|INSERT INTO f (rowid) VALUES (MAX)>INSERT INTO f VALUES ('x')",
                 "SELECT 1>CREATE TEMP TABLE w (a)|INSERT INTO w (rowid) VALUES (MAX), (NULL)|INSERT INTO log SELECT rowid FROM w"
             })
+    @Tag("long")
     void aCommandThatDrawsARandomIdFailsWithoutEffect(String commands) {
         String drawing = commands.substring(commands.indexOf('>') + 1);
         String before;

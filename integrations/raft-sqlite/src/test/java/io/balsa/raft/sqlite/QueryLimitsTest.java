@@ -20,13 +20,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.Function;
 
 @DisplayName("QueryLimitsTest: A statement of a query")
-@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class QueryLimitsTest {
 
     private static final String COUNTING = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) ";
@@ -63,6 +64,7 @@ class QueryLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void endsAtItsTimeout() {
         assertThatThrownBy(() -> machine.query(db -> withTimeout(db, ENDLESS)))
                 .hasCauseInstanceOf(SQLTimeoutException.class)
@@ -70,6 +72,7 @@ class QueryLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void endsAtItsTimeoutAfterItsFirstRowAndLeavesOtherStatementsAlone() {
         long sum = machine.query(db -> {
             try (Statement statement = db.createStatement()) {
@@ -88,6 +91,7 @@ class QueryLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void hasNoTimeoutWhenAnEntryRunsIt() {
         long sum = Call.ofCommand(LibraryFeature.LATEST_LEVEL)
                 .run(() -> machine.query(db -> {

@@ -8,6 +8,7 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ final class SqliteClusterTest {
     @RegisterExtension
     private final RaftCluster<SqliteStateMachine> cluster = RaftCluster.of(
                     3, () -> new SqliteStateMachine(directory.resolve(FILES.incrementAndGet() + ".db"), APPLICATION))
+            .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES))
             .customize(node -> node.applicationLevels(1, 2));
 
     @Test
@@ -56,6 +58,7 @@ final class SqliteClusterTest {
     }
 
     @Test
+    @Tag("long")
     void aClusterThatRestartsBeforeItsFirstCommandIsStrict() {
         List<Long> ids = List.of(1L, 2L, 3L);
 

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +65,7 @@ final class SqliteErrorsTest {
                 "INSERT INTO orders VALUES (MAX, 1)|SAVEPOINT s|DROP TABLE orders|SELECT 1|ROLLBACK TO s"
                         + "|INSERT INTO orders DEFAULT VALUES"
             })
+    @Tag("long")
     void runningOutOfIdsFailsTheStatementAndKeepsTheBatch(String statements) {
         try (SqliteStateMachine machine = SHOP.strict(file())) {
             run(machine, "PRAGMA user_version = 7");

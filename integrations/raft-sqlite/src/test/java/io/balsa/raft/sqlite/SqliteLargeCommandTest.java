@@ -3,6 +3,7 @@ package io.balsa.raft.sqlite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -41,7 +42,7 @@ final class SqliteLargeCommandTest {
     @RegisterExtension
     private final RaftCluster<SqliteStateMachine> cluster = RaftCluster.byId(
                     1, id -> new SqliteStateMachine(directory.resolve(id + ".db"), new Blobs()))
-            .config(config -> config.maxCommandBytes(LIMIT));
+            .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES).maxCommandBytes(LIMIT));
 
     @Test
     void aLargeValueSurvivesARestart() {

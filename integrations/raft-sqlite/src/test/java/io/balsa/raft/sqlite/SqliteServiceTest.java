@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.StateContents;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
@@ -72,8 +73,9 @@ class SqliteServiceTest {
     private SqliteService<Long, Long, String, Long> service = new Total();
 
     @RegisterExtension
-    final RaftCluster<SqliteStateMachine> cluster =
-            RaftCluster.byId(3, id -> service.stateMachine(directory.resolve("node-" + id)));
+    final RaftCluster<SqliteStateMachine> cluster = RaftCluster.byId(
+                    3, id -> service.stateMachine(directory.resolve("node-" + id)))
+            .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
     private final TypedClient<Long, Long, String, Long> client = PROTOCOL.client(cluster);
 

@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -143,6 +144,7 @@ final class SqliteStateMachineTest implements DatabaseUnderTest<SqliteStateMachi
         "PRAGMA max_page_count = 9;INSERT INTO numbers VALUES (zeroblob(99999)) --, SQLITE_FULL",
         "PRAGMA max_page_count = 9;INSERT INTO numbers VALUES (zeroblob(99999)), SQLITE_FULL"
     })
+    @Tag("long")
     void aLostTransactionFailsAndLeavesTheLastCommit(String sql, String message) {
         try (SqliteStateMachine machine = withOneRow()) {
             apply(machine, INSERT);
@@ -244,6 +246,7 @@ final class SqliteStateMachineTest implements DatabaseUnderTest<SqliteStateMachi
     }
 
     @Test
+    @Tag("long")
     void aRestoreReportsProgressDuringItsCheckAndItsCopy() throws Exception {
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         Set<String> reporters = new TreeSet<>();

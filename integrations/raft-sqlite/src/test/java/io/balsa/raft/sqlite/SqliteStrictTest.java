@@ -24,6 +24,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -221,6 +222,7 @@ final class SqliteStrictTest {
         "'', CREATE TABLE t (at DEFAULT CURRENT_TIMESTAMP), CURRENT_TIMESTAMP",
         "'', PRAGMA foreign_keys = ON, PRAGMA foreign_keys"
     })
+    @Tag("long")
     void aHazardInTheSetupStopsOnlyANewDatabaseWhichIsThenInitializedAgain(
             String settings, String schema, String name) {
         try (SqliteStateMachine machine = new Script(settings, schema).existing(file())) {

@@ -17,6 +17,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,7 @@ final class SqliteTimeTest implements DatabaseUnderTest<SqliteStateMachine> {
     }
 
     @Test
+    @Tag("long")
     void conforms() {
         DatabaseConformance.assertConforms(this, directory);
     }

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -211,6 +212,7 @@ class SqliteViewsTest {
     }
 
     @Test
+    @Tag("long")
     void waitsForEarlierQueriesOnlyIfTheLogMustStartOver() throws Exception {
         QueryHandler view = capture();
         reader = (db, sql) -> {

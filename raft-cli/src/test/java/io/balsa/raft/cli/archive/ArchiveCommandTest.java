@@ -29,7 +29,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.KeyStore;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -64,7 +63,7 @@ class ArchiveCommandTest {
     @TempDir
     private Path directory;
 
-    private final Nodes nodes = new Nodes("shop").timingMillis(300, 50);
+    private final Nodes nodes = new Nodes("shop");
     private ExecutorService threads = Executors.newCachedThreadPool();
     private final List<RaftEndpoint> endpoints = new ArrayList<>();
     private Path archive;
@@ -190,6 +189,7 @@ class ArchiveCommandTest {
     }
 
     @Test
+    @Tag("long")
     void whatCannotBeArchivedIsRefused() throws Exception {
         assertThat(archiveAs("read").exitedWith(1).err()).contains("needs the ADMIN right");
         assertThat(balsa("archive", archive, "--cluster", "127.0.0.1:1", "--poll", "2s")
@@ -212,6 +212,7 @@ class ArchiveCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aWrapperThatDoesNotForwardTheLogIsRefused() {
         SnapshotAdmin snapshots = proxy(
                 SnapshotAdmin.class,
@@ -272,7 +273,7 @@ class ArchiveCommandTest {
     }
 
     private void awaitMark(long index) {
-        await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> {
+        await().ignoreExceptions().until(() -> {
             List<Generation> all = Archive.reading(archive).generations();
             return all.get(all.size() - 1).marks().last().orElseThrow().index() >= index;
         });

@@ -82,7 +82,7 @@ class GoldenArchiveTest {
 
         balsa("restore", archive, target, "--data", data, "--id=1", "--address", PEER);
 
-        try (Nodes nodes = new Nodes("shop").timingMillis(100, 20)) {
+        try (Nodes nodes = new Nodes("shop")) {
             nodes.start(nodes.builder(1).member(1, PEER).stateMachine(counter).storage(FileStorage.open(data)));
             nodes.leader().propose(new byte[1]).join();
         }

@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ final class CommandFirstTest {
         "group help create, Usage: balsa group create",
         "help remove 3 --cluster 127.0.0.1:1, Usage: balsa remove"
     })
+    @Tag("long")
     void helpPrintsTheUsageAndRunsNothing(String line, String usage) {
         assertThat(run(line)).isZero();
         assertThat(output.toString()).startsWith(usage);

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -66,6 +67,7 @@ class EventLogAnalysisTest {
     }
 
     @Test
+    @Tag("long")
     void skipsAHugeLineWithoutHoldingIt(@TempDir Path directory) throws IOException {
         Path log = directory.resolve("events.log");
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {

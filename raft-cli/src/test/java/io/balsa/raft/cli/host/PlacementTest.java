@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("PlacementTest: A placement")
@@ -44,6 +45,7 @@ class PlacementTest {
     }
 
     @Test
+    @Tag("long")
     void endsEvenWithoutLosingAVoterHoweverOftenItIsInterrupted() {
         int strays = 0;
         for (int seed = 0; seed < 2000; seed++) {

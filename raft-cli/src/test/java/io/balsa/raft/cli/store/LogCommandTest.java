@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +85,7 @@ class LogCommandTest {
 
     @Test
     @DisplayName("a single group's export becomes a group of a host, which every offline command reads")
+    @Tag("long")
     void groups() {
         assertThat(log("snapshot export --data DIR/store DIR/backup")).isZero();
         String importing = "snapshot import --data DIR/host --id 1 DIR/backup --group 7";
@@ -133,6 +135,7 @@ class LogCommandTest {
 
     @Test
     @DisplayName("snapshot import refuses a directory with an unresolved variable")
+    @Tag("long")
     void unresolvedDirectory() {
         assertThat(log("snapshot export --data DIR/store DIR/backup")).isZero();
 
@@ -177,6 +180,7 @@ class LogCommandTest {
 
     @Test
     @DisplayName("dump prints the requested entries, one per line")
+    @Tag("long")
     void dump() {
         assertThat(log("dump --data DIR/store --from 2")).isZero();
         assertThat(out.toString().lines())
@@ -200,6 +204,7 @@ class LogCommandTest {
 
     @Test
     @DisplayName("dump shows what a time entry adds, but not for a command with the same bytes")
+    @Tag("long")
     void dumpsTimeEntries() {
         FileStorage storage = FileStorage.on(new NioDisk(directory.resolve("timed")));
         storage.open(new NodeIdentity("orders", NodeId.of(1), 7), FOUNDING);
@@ -220,6 +225,7 @@ class LogCommandTest {
 
     @Test
     @DisplayName("verify exits with 0 for an intact store, and with 1 and the location for a corrupt one")
+    @Tag("long")
     void verify() throws Exception {
         assertThat(log("verify --data DIR/store")).isZero();
         assertThat(out.toString()).startsWith("sound: entries 1 to 3");
@@ -241,6 +247,7 @@ class LogCommandTest {
 
     @Test
     @DisplayName("snapshot export and import create a new store that starts from the snapshot")
+    @Tag("long")
     void snapshots() {
         assertThat(log("snapshot export --data DIR/store DIR/file")).isZero();
         assertThat(log("snapshot import --data DIR/new --id 5 DIR/file")).isZero();
@@ -267,6 +274,7 @@ class LogCommandTest {
 
     @Test
     @DisplayName("snapshot export warns of nothing if the snapshot covers the log")
+    @Tag("long")
     void completeExport() {
         log("snapshot export --data DIR/store DIR/file");
         log("snapshot import --data DIR/new --id 1 DIR/file");
@@ -279,6 +287,7 @@ class LogCommandTest {
 
     @Test
     @DisplayName("snapshot export points out a store that is not a member's")
+    @Tag("long")
     void exportOfNonMember() {
         log("snapshot export --data DIR/store DIR/file");
         log("snapshot import --data DIR/new --id 5 DIR/file");
@@ -305,6 +314,7 @@ class LogCommandTest {
                 "snapshot import --data DIR/store/lock --id 1 DIR/store/lock | is not a directory",
             })
     @DisplayName("reports a usage error in one sentence, with exit code 2")
+    @Tag("long")
     void wrongUsage(String line, String sentence) {
         assertThat(log(line)).isEqualTo(2);
         assertThat(err.toString()).startsWith("balsa: ").contains(sentence).hasLineCount(1);

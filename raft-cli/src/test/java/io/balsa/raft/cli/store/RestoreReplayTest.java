@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -54,6 +55,7 @@ class RestoreReplayTest {
 
     @Test
     @DisplayName("restores every write, or those up to an index, into private files, and changes nothing in the source")
+    @Tag("long")
     void restores() throws IOException {
         write("old", 3, "backup");
         List<Long> indexes = new ArrayList<>(); // the node's own entries can lie between them
@@ -76,6 +78,7 @@ class RestoreReplayTest {
 
     @Test
     @DisplayName("keeps the uncertain tail, and names the index that omits it")
+    @Tag("long")
     void keepsTheTail() {
         long last = write("old", 3, "backup");
         append("old", last + 1, last("old").term());
@@ -96,6 +99,7 @@ class RestoreReplayTest {
 
     @Test
     @DisplayName("replays through a forced membership, and outranks its term even if it stops before it")
+    @Tag("long")
     void followsAFork() {
         write("old", 3, "backup");
         long beforeFork = write("old", 1);
@@ -113,6 +117,7 @@ class RestoreReplayTest {
 
     @Test
     @DisplayName("refuses a log that does not meet the backup, and a target outside them")
+    @Tag("long")
     void refusesRanges() throws IOException {
         long shortEnd = write("old", 3, "backup");
         long backup = report("old").snapshots().get(0).last().index();
@@ -132,6 +137,7 @@ class RestoreReplayTest {
 
     @Test
     @DisplayName("refuses another cluster, and another restore of one backup, although the positions are equal")
+    @Tag("long")
     void refusesOtherHistories() {
         write("old", 3, "backup");
         write("other", 9);
@@ -162,6 +168,7 @@ class RestoreReplayTest {
 
     @Test
     @DisplayName("refuses the log of a deposed leader")
+    @Tag("long")
     void refusesAnotherTerm() throws IOException {
         long last = write("old", 3);
         copy("old", "deposed");
@@ -175,6 +182,7 @@ class RestoreReplayTest {
 
     @Test
     @DisplayName("refuses a corrupt backup, and a corrupt log unless the target precedes the corruption")
+    @Tag("long")
     void refusesCorruption() throws IOException {
         write("old", 3, "backup");
         long intact = write("old", 2);
@@ -197,6 +205,7 @@ class RestoreReplayTest {
 
     @Test
     @DisplayName("does without the directory's corrupt snapshot, if the log shows the history")
+    @Tag("long")
     void passesOverACorruptSnapshot() throws IOException {
         write("old", 3, "backup");
         write("old", 2);
@@ -213,6 +222,7 @@ class RestoreReplayTest {
 
     @Test
     @DisplayName("refuses hosts, and a target that holds a store")
+    @Tag("long")
     void refusesHostsAndStores() throws IOException {
         write("old", 3, "backup");
         try (SharedFileStorage host = SharedFileStorage.open(directory.resolve("host"))) {
@@ -230,6 +240,7 @@ class RestoreReplayTest {
 
     @Test
     @DisplayName("without --replay too, keeps nodes out of a failed restore, and replaces what that left")
+    @Tag("long")
     void plainRestoreIsAllOrNothing() throws IOException {
         write("old", 3, "backup");
         byte[] backup = Files.readAllBytes(directory.resolve("backup"));
@@ -277,7 +288,7 @@ class RestoreReplayTest {
     }
 
     private void run(String data, Consumer<RaftNode> work) {
-        try (Nodes nodes = new Nodes("bank").timingMillis(100, 20)) {
+        try (Nodes nodes = new Nodes("bank")) {
             nodes.start(stored(nodes.builder(1).member(1, "http://127.0.0.1:1"), data));
             work.accept(nodes.leader());
         }

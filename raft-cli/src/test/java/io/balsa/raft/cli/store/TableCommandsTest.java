@@ -90,6 +90,7 @@ class TableCommandsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void readsStoresBackupsAndGroups(boolean deflated) throws IOException {
         store(deflated, shop.snapshot().orElseThrow());
         Files.createDirectory(directory.resolve("all"));
@@ -141,6 +142,7 @@ class TableCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void printsThePartsOfACompositeKeyBesideItsBytes() throws IOException {
         shop.parts.put(Key.of("a", 1), "1");
         shop.parts.put(
@@ -161,6 +163,7 @@ class TableCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void anOptionChoosesOneFormForAllRows() throws IOException {
         shop.raw.put(0x6162636465666768L, "1".getBytes(UTF_8));
         store(false, shop.snapshot().orElseThrow());
@@ -188,6 +191,7 @@ class TableCommandsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1000})
+    @Tag("long")
     void aFailedWriteEndsTheRowsWithAnError(int largeRows) throws IOException {
         for (long key = 0; key < largeRows; key++) {
             shop.raw.put(key, new byte[1000]);
@@ -227,6 +231,7 @@ class TableCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void refusesWhatIsNotThere() throws IOException {
         store(false, shop.snapshot().orElseThrow());
 
@@ -239,6 +244,7 @@ class TableCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void refusesADeeplyNestedRowUnlessItIsPrintedAsText() throws IOException {
         String deep = "[".repeat(5_000) + "]".repeat(5_000);
         shop.items.put("12", deep);
@@ -281,6 +287,7 @@ class TableCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void printsNothingOfACorruptOrTruncatedBackup() throws IOException {
         store(false, shop.snapshot().orElseThrow());
         run(0, "export --data DIR/store DIR/backup");
@@ -312,6 +319,7 @@ class TableCommandsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-1, 1})
+    @Tag("long")
     void refusesTablesThatEndInTheWrongPlace(int extraBytes) throws IOException {
         ByteArrayOutputStream state = new ByteArrayOutputStream();
         shop.snapshot().orElseThrow().writeTo(state);

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -120,9 +121,7 @@ class ThreadSchedulerTest {
     }
 
     private void awaitParked() {
-        await().atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(5))
-                .until(() -> threadState() == Thread.State.WAITING && !worker.hasWork());
+        await().until(() -> threadState() == Thread.State.WAITING && !worker.hasWork());
     }
 
     @Test
@@ -137,7 +136,7 @@ class ThreadSchedulerTest {
             assertThat(workers).isEmpty();
         });
 
-        await().atMost(PATIENCE).until(() -> !worker.hasWork());
+        await().until(() -> !worker.hasWork());
         worker.lend(() -> workers.add(Thread.currentThread()));
         assertThat(workers).hasSize(2).contains(Thread.currentThread());
     }
@@ -195,7 +194,7 @@ class ThreadSchedulerTest {
 
         worker.lend(() -> worker.setDeadline(TimeUnit.MILLISECONDS.toNanos(1)));
 
-        await().atMost(PATIENCE).until(() -> inTime.get() != null);
+        await().until(() -> inTime.get() != null);
         assertThat(inTime.get()).isNotEqualTo(Thread.currentThread());
     }
 
@@ -214,15 +213,13 @@ class ThreadSchedulerTest {
         };
         worker.setDeadline(TimeUnit.HOURS.toNanos(1));
         start(IdleStrategy.PARK);
-        await().atMost(PATIENCE).until(() -> threadState() == Thread.State.TIMED_WAITING);
+        await().until(() -> threadState() == Thread.State.TIMED_WAITING);
         Thread own = worker.thread;
         ownReads.set(0);
 
         for (int i = 0; i < 20; i++) {
             worker.lend(() -> {});
-            await().atMost(PATIENCE)
-                    .pollInterval(Duration.ofMillis(2))
-                    .until(() -> own.getState() == Thread.State.TIMED_WAITING);
+            await().pollInterval(Duration.ofMillis(2)).until(() -> own.getState() == Thread.State.TIMED_WAITING);
         }
 
         assertThat(ownReads).as("parking may end spuriously, but not each time").hasValueLessThan(10);
@@ -248,6 +245,7 @@ class ThreadSchedulerTest {
     @ParameterizedTest
     @EnumSource(IdleStrategy.class)
     @DisplayName("never misses a wake-up")
+    @Tag("long")
     void wakeIsNeverLost(IdleStrategy idleStrategy) throws Exception {
         start(idleStrategy);
         int rounds = 20_000;
@@ -282,7 +280,7 @@ class ThreadSchedulerTest {
 
         CountDownLatch done = new CountDownLatch(1);
         worker.give(done::countDown);
-        await().atMost(PATIENCE).until(() -> done.getCount() == 0);
+        await().until(() -> done.getCount() == 0);
         awaitParked();
 
         assertThat(worker.cycles.get()).isLessThan(cycles + 20);
@@ -296,7 +294,7 @@ class ThreadSchedulerTest {
 
         start(IdleStrategy.PARK);
 
-        await().atMost(PATIENCE).until(() -> done.getCount() == 0);
+        await().until(() -> done.getCount() == 0);
     }
 
     @Test
@@ -365,10 +363,10 @@ class ThreadSchedulerTest {
                 }
             }
         });
-        await().atMost(PATIENCE).until(() -> holding.getCount() == 0);
+        await().until(() -> holding.getCount() == 0);
         Thread waiting = Thread.currentThread();
         Thread releaser = new Thread(() -> {
-            await().atMost(PATIENCE).until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
+            await().until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
             release.countDown();
         });
 

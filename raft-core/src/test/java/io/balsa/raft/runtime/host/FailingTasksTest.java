@@ -26,12 +26,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("FailingTasksTest: Health reports a background task while it keeps failing")
-@Timeout(30)
+@Timeout(60)
 final class FailingTasksTest {
 
     @AutoClose
@@ -93,6 +94,7 @@ final class FailingTasksTest {
     }
 
     @Test
+    @Tag("long")
     void theSnapshotThatWouldFreeTheSharedLog() {
         AtomicInteger attempts = new AtomicInteger();
         hosts.config.heartbeatInterval(Duration.ofMillis(5));

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hosts that lack disk space. */
@@ -31,6 +32,7 @@ final class FullHostDisksTest {
     private final Set<Long> askedForSpace = ConcurrentHashMap.newKeySet();
 
     @Test
+    @Tag("long")
     void aLeaderRefusesCommandsWhileBothFollowersAreFull() {
         hosts.settings = builder -> builder.storage(limited(hosts.running.size() + 1));
         hosts.startThree(1);

@@ -35,11 +35,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** However a replica is stopped, its listeners return first, and its database, budget, threads and files are released. */
-@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("long")
 final class HostStoppingTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     /** The ways to stop group 0. */
     enum Stop {
@@ -104,9 +104,7 @@ final class HostStoppingTest {
         var stopped = stop.begin(hosts.host(hosts.leaderId(0)));
         job.stopping.join();
 
-        await().pollInterval(Duration.ofMillis(5))
-                .during(Duration.ofMillis(100))
-                .until(() -> leader.status().isLeader() && !stopped.isDone());
+        await().during(Duration.ofMillis(100)).until(() -> leader.status().isLeader() && !stopped.isDone());
         cluster.gate.complete(null);
         assertThat(stopped).succeedsWithin(PATIENCE);
     }
@@ -196,9 +194,7 @@ final class HostStoppingTest {
 
         var closed = Stop.inBackground(node::close);
 
-        await().pollInterval(Duration.ofMillis(5))
-                .during(Duration.ofMillis(100))
-                .until(() -> !closed.isDone());
+        await().during(Duration.ofMillis(100)).until(() -> !closed.isDone());
         cluster.gate.complete(null);
         assertThat(closed).succeedsWithin(PATIENCE);
         assertThat(calls).endsWith("close");
@@ -278,7 +274,7 @@ final class HostStoppingTest {
 
     @Test
     void aBlockedReplicaReturnsItsBudgetAtTheTimeoutAndItsThreadLater() {
-        hosts.config.closeTimeout(Duration.ofMillis(100));
+        hosts.config.closeTimeout(Duration.ofMillis(100)).silenceThreshold(Duration.ofMillis(400));
         hosts.settings = builder -> builder.dedicatedApplyThread(group -> true);
         RaftHost host = hosts.start(1);
         host.create(0, THREE.subList(0, 1)).join();
@@ -292,7 +288,7 @@ final class HostStoppingTest {
         assertThat(List.of(blocked, queued)).allMatch(CompletableFuture::isCompletedExceptionally);
         hosts.unblocked.countDown();
         eventually(() -> assertThat(GatedHosts.threads("apply-group")).isEmpty());
-        assertThat(host.destroy(0)).succeedsWithin(PATIENCE);
+        eventually(() -> assertThat(host.destroy(0)).succeedsWithin(PATIENCE));
     }
 
     @Test

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Starts a host in another JVM, which is the only way to choose the number of processors. */
+@Tag("long")
 final class HostThreadsTest {
 
     @TempDir
@@ -23,7 +24,6 @@ final class HostThreadsTest {
         assertThreads(12, 6, 6);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @CsvSource({"1, 1, 4", "100, 8, 32"})
     void theDefaultsHaveLimits(int processors, int consensus, int apply) throws IOException {

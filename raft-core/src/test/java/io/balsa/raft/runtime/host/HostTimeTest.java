@@ -4,15 +4,18 @@ import static io.balsa.raft.runtime.host.Hosts.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftHost;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.runtime.DistantDeadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Log time when a host stops a group that it leads. */
+@Tag("long")
 final class HostTimeTest {
 
     private static final long IDLE_MILLIS = 50;
@@ -39,7 +42,7 @@ final class HostTimeTest {
     private void assertKeepsTime(Consumer<RaftHost> restart) {
         // Long heartbeat intervals leave even a busy machine the time for the commit.
         hosts.config
-                .heartbeatInterval(Duration.ofSeconds(2))
+                .heartbeatInterval(Timeouts.ABOVE_PAUSES)
                 .electionTimeout(Duration.ofSeconds(20))
                 .silenceThreshold(Duration.ofSeconds(60));
         hosts.settings = builder -> builder.stateMachines(group -> machine);

@@ -10,6 +10,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.storage.MemoryHostStorage;
 import io.balsa.raft.transport.LocalNetwork;
 import java.io.IOException;
@@ -39,10 +40,8 @@ final class Hosts implements AutoCloseable {
     final Map<Long, RaftHost> running = new ConcurrentSkipListMap<>();
     final Map<Long, MemoryHostStorage> stores = new TreeMap<>();
     final CountDownLatch unblocked = new CountDownLatch(1);
-    final RaftConfig.Builder config = RaftConfig.builder()
-            .electionTimeout(Duration.ofSeconds(2)) // a pause of the JVM must not depose a leader
-            .heartbeatInterval(Duration.ofMillis(20))
-            .silenceThreshold(Duration.ofMillis(400));
+    final RaftConfig.Builder config =
+            RaftConfig.builder().electionTimeout(Timeouts.ABOVE_PAUSES).heartbeatInterval(Duration.ofMillis(20));
     Consumer<RaftHost.Builder> settings = builder -> {};
     volatile long faultyHost;
 
@@ -109,9 +108,7 @@ final class Hosts implements AutoCloseable {
     }
 
     static void eventually(Runnable assertion) {
-        await().pollInterval(Duration.ofMillis(5))
-                .atMost(Duration.ofSeconds(10))
-                .untilAsserted(assertion::run);
+        await().untilAsserted(assertion::run);
     }
 
     @Override

@@ -7,9 +7,11 @@ import io.balsa.raft.RaftHealth;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The comparison of results in a host's groups, which stop their timers long before a checkpoint. */
+@Tag("long")
 class IdleComparisonTest {
 
     @AutoClose

@@ -13,14 +13,12 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
@@ -32,12 +30,6 @@ class MovingReplicasTest {
 
     @AutoClose
     private final Hosts hosts = new Hosts();
-
-    /** Several of these tests wait through many election timeouts. */
-    @BeforeEach
-    void shortenTheElectionTimeout() {
-        hosts.config.electionTimeout(Duration.ofMillis(300));
-    }
 
     /** Repeats the change if an election interrupts it. */
     private void ensure(int group, MembershipChange change) {
@@ -153,7 +145,7 @@ class MovingReplicasTest {
     @DisplayName("a replacement of a host with a mistyped address is corrected by repeating it")
     void mistypedHost() {
         int groups = 6;
-        hosts.config.electionTimeout(Duration.ofSeconds(1));
+
         hosts.startThree(groups);
         List<CompletableFuture<GroupResults>> mistyped = onEachOfThree(host -> host.replaceHost(3, 4, "a-typo"));
         awaitAddress(groups, "a-typo");

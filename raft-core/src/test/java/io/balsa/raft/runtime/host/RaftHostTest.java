@@ -26,7 +26,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,18 +33,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("long")
 final class RaftHostTest {
 
     @AutoClose
     private final Hosts hosts = new Hosts();
-
-    /** Several of these tests wait through many election timeouts. */
-    @BeforeEach
-    void shortenTheElectionTimeout() {
-        hosts.config.electionTimeout(Duration.ofMillis(300));
-    }
 
     @Test
     @DisplayName("groups keep separate states across a restart of all hosts")
@@ -130,7 +123,7 @@ final class RaftHostTest {
     @Test
     @DisplayName("a crowded host elects, commits in every group at once and becomes quiescent again")
     void crowd() {
-        hosts.config.electionTimeout(Duration.ofSeconds(1)).heartbeatInterval(Duration.ofMillis(100));
+        hosts.config.heartbeatInterval(Duration.ofMillis(100));
         hosts.startThree(150);
 
         var results = hosts.running.values().stream()
@@ -230,7 +223,7 @@ final class RaftHostTest {
     @DisplayName("blocked groups are reported, exhaust only their own budget and delay no other")
     void isolation() {
         hosts.settings = builder -> builder.applyThreads(2).dedicatedApplyThread(group -> group == 1);
-        hosts.config.maxPendingBytes(1 << 20);
+        hosts.config.maxPendingBytes(1 << 20).silenceThreshold(Duration.ofMillis(400));
         RaftHost host = hosts.start(1);
         IntStream.range(0, 3)
                 .forEach(group -> host.create(group, THREE.subList(0, 1)).join());

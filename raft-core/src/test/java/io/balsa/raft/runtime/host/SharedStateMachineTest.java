@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @DisplayName("SharedStateMachineTest: One state machine for several groups")
-@Timeout(30)
+@Timeout(60)
 final class SharedStateMachineTest {
 
     private static class Echo implements StateMachine {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Commands wait while the disk is behind. */
@@ -31,6 +32,7 @@ final class SlowHostDiskTest {
     private volatile CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
 
     @Test
+    @Tag("long")
     void aBurstThatExceedsTheCacheIsNotRefused() {
         hosts.config.logCacheBytes(CACHE_BYTES);
         hosts.settings = builder -> builder.storage(gated(new MemoryHostStorage()));

@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,14 +29,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @DisplayName("BackupTest: A backup")
-@Timeout(30)
+@Timeout(60)
+@Tag("long")
 class BackupTest {
 
     @TempDir
     private Path directory;
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"corrupt, checksum, 20000", "disconnected, cannot back up, 20000", "stalled, no data, 300"})
+    @CsvSource({"corrupt, checksum, 20000", "disconnected, cannot back up, 20000", "stalled, no data, 5000"})
     @DisplayName("that does not arrive intact leaves no file")
     void leavesNoFile(String fault, String message, long timeoutMillis) throws IOException {
         Membership members = Membership.ofVoters(List.of(Member.of(1, "one")));

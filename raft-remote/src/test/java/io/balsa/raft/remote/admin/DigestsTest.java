@@ -10,6 +10,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateContents;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.http.AccessControl;
 import io.balsa.raft.remote.http.Limits;
@@ -31,11 +32,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 
-@Timeout(30)
+@Timeout(60)
 class DigestsTest {
 
     private static final Duration LONG_LEASE = Duration.ofMinutes(1);
@@ -78,8 +80,9 @@ class DigestsTest {
     }
 
     @Test
+    @Tag("long")
     void aJobThatIsNotPolledReleasesItsViewOrItsRead() throws IOException {
-        start(Duration.ofMillis(300));
+        start(Timeouts.ABOVE_PAUSES);
         contents = ENDLESS;
 
         client.digest(server, "hashing", 0);
@@ -141,8 +144,7 @@ class DigestsTest {
     }
 
     private JsonNode finish(String job) {
-        return await().pollDelay(Duration.ZERO)
-                .until(
+        return await().until(
                         () -> client.digest(server, job, 0),
                         report -> !Set.of("waiting", "hashing").contains(state(report)));
     }

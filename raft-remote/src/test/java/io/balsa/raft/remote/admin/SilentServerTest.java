@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpServer;
+import io.balsa.raft.fixtures.Timeouts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,11 +15,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The admin client against a server that stops in the middle of its response. */
-@Timeout(20)
+@Timeout(60)
+@Tag("long")
 class SilentServerTest {
 
     private HttpServer stalled;
@@ -41,7 +44,7 @@ class SilentServerTest {
     void theTimeoutCoversTheBody() {
         Throwable failure;
         do { // on a busy machine, the time can run out before the client has connected
-            failure = catchThrowable(() -> client(300).sendTo(address(stalled), "GET", "/stats"));
+            failure = catchThrowable(() -> client(Duration.ofMillis(300)).sendTo(address(stalled), "GET", "/stats"));
         } while (!requested);
 
         assertThat(failure).isInstanceOf(HttpCallException.class).hasMessageContaining("timed out");
@@ -49,7 +52,7 @@ class SilentServerTest {
 
     @Test
     void theWriteAfterAnUnknownOutcomeGoesToAnotherServer() {
-        ClusterHttpClient client = client(1000);
+        ClusterHttpClient client = client(Timeouts.ABOVE_PAUSES);
         assertThatThrownBy(() -> client.send("POST", "/", new byte[0])).hasMessageContaining("unknown");
 
         assertThat(client.send("POST", "/", new byte[0]).status()).isEqualTo(200);
@@ -57,13 +60,16 @@ class SilentServerTest {
 
     @Test
     void theFirstReadLeavesTimeForAnotherServer() {
-        assertThat(client(3000).send("GET", "/", new byte[0]).status()).isEqualTo(200);
+        assertThat(client(Timeouts.ABOVE_PAUSES.multipliedBy(2))
+                        .send("GET", "/", new byte[0])
+                        .status())
+                .isEqualTo(200);
     }
 
-    private ClusterHttpClient client(int timeoutMillis) {
+    private ClusterHttpClient client(Duration timeout) {
         return AdminClient.builder()
                 .servers(List.of(address(stalled), address(working)))
-                .timeout(Duration.ofMillis(timeoutMillis))
+                .timeout(timeout)
                 .build()
                 .http();
     }

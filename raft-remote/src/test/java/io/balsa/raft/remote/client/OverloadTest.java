@@ -77,6 +77,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("long")
     void aLightClientIsServedBesideHeavyOnes() {
         offer(connect(4, 3000), 10 * PER_SECOND, 20);
         ClientCore light = group.client(3000);

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,6 +51,7 @@ class RotationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5, 6, 7, 8, 9})
+    @Tag("long")
     void aClientFindsTheHealthyServerAmongAnyFaultsAndAfterAnyPast(int servers) {
         for (int seed = 0; seed < 20; seed++) {
             Random random = new Random(100L * seed + servers);

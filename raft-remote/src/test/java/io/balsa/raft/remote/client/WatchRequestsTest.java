@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How a client packs watches, against an endpoint on virtual time that holds each until the test changes its key. */
@@ -69,6 +70,7 @@ final class WatchRequestsTest implements Environment {
     }
 
     @Test
+    @Tag("long")
     void manyChangingWatchesAreRenewedInLargeRequests() {
         watchAll(10_000);
 

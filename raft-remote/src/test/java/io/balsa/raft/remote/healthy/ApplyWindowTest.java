@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an {@code applyWindow} of one second does to a cluster whose election timeout stays at one second. */
+@Tag("long")
 class ApplyWindowTest {
 
     private static final Set<Rule> RULES = EnumSet.allOf(Rule.class);
@@ -29,7 +30,6 @@ class ApplyWindowTest {
     }
 
     @Test
-    @Tag("long")
     void theDefaultWindowRefusesThatLoadUntilItsLongSizeProbe() {
         HealthyRun narrow = levellingOffLate(/* isWide= */ false);
 

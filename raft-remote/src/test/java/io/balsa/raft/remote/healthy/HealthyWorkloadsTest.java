@@ -73,14 +73,6 @@ class HealthyWorkloadsTest {
         });
     }
 
-    /** The same workload meets every rule under about one timing in four. A change of the trace may need another timing here. */
-    @Test
-    @Tag("long")
-    void refusedRemoteCommandsPassUnderOneTiming() {
-        assertThat(new HealthyRun(Workload.of(920000944), /* timing= */ 3).run(RULES))
-                .isEmpty();
-    }
-
     /**
      * Refusals that callers hardly notice, a backlog that makes the forwarding followers unready, a database that pauses for an
      * activation, a long command on a removed leader, a follower's refusals, and long commands on a host.

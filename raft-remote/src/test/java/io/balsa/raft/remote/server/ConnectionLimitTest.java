@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ConnectionLimitTest {
@@ -90,6 +91,7 @@ class ConnectionLimitTest {
     }
 
     @Test
+    @Tag("long")
     void idleConnectionsMakeWayForNewOnes() throws IOException {
         for (int i = 0; i < CONNECTIONS; i++) {
             status(ask("/health/live"));
@@ -99,6 +101,7 @@ class ConnectionLimitTest {
     }
 
     @Test
+    @Tag("long")
     void reachingTheLimitIsLogged() throws IOException {
         try (CapturedLog log = new CapturedLog(Level.INFO)) {
             for (int i = 0; i <= CONNECTIONS; i++) {

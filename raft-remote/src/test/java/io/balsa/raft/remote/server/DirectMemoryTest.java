@@ -101,6 +101,7 @@ class DirectMemoryTest {
     }
 
     @Test
+    @Tag("long")
     void clientsThatDoNotReadHoldNoBufferThatOthersNeed() throws Exception {
         int stuckClients = 64;
         byte[] value = randomBytes(16 << 20); // more than a socket buffers

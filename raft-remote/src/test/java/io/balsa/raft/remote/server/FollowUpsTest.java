@@ -8,6 +8,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.remote.http.Caller;
 import io.balsa.raft.remote.http.Limits;
 import io.balsa.raft.remote.http.Right;
@@ -54,7 +55,7 @@ class FollowUpsTest {
 
     @RegisterExtension
     final RaftCluster<Echo> cluster = RaftCluster.of(2, Echo::new)
-            .config(config -> config.forwardProposals(true).electionTimeout(Duration.ofSeconds(1)));
+            .config(config -> config.forwardProposals(true).electionTimeout(Timeouts.ABOVE_PAUSES));
 
     private RaftNode node;
     private Dispatcher dispatcher;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.Patience;
 import io.balsa.raft.session.SessionAnswer;
@@ -27,7 +28,8 @@ class PendingCommandsTest {
     private final CompletableFuture<byte[]> result = new CompletableFuture<>();
 
     @RegisterExtension
-    final RaftCluster<StateMachine> cluster = RaftCluster.of(1, () -> command -> result.join());
+    final RaftCluster<StateMachine> cluster = RaftCluster.<StateMachine>of(1, () -> command -> result.join())
+            .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
     private final PendingCommands commands = new PendingCommands();
     private RaftNode node;

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -30,6 +31,7 @@ class BusyFilesTest {
     private final FaultyDisk disk = new FaultyDisk();
 
     @Test
+    @Tag("long")
     void aBusySegmentKeepsLaterOnesUntilItCanBeRemoved() {
         try (FileStorage storage = Stores.storageWithoutRepair(disk.holding(FileNames.segment(0)::equals))) {
             Samples.open(storage);

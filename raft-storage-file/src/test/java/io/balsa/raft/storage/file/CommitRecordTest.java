@@ -25,6 +25,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -54,6 +55,7 @@ class CommitRecordTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void aCrashAtAnyPointLeavesTheOldRecordOrTheNewOne(Kind kind) {
         List<CommitRecord> records = List.of(CommitRecord.NONE, committed(1), committed(2), CONTRADICTED, committed(9));
         AtomicInteger done = new AtomicInteger();

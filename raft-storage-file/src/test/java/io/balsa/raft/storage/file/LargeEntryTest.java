@@ -216,6 +216,7 @@ class LargeEntryTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void aCrashAtAnyStepLeavesTheEntryWholeOrAbsent(Kind kind) {
         boolean cut = true;
         for (int step = 0; cut; step++) {
@@ -436,6 +437,7 @@ class LargeEntryTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void aReadLeavesNoLargeDirectBuffer(Kind kind, @TempDir Path directory) {
         readsBackFromFiles(kind, directory, 16 << 20);
     }

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -45,12 +46,14 @@ class OfflineReplayTest {
 
     @ParameterizedTest
     @EnumSource(Crash.class)
+    @Tag("long")
     void aPowerCutAtAnyPointLeavesTheWholeStoreOrOneThatNodesRefuse(Crash mode) {
         cutPowerEverywhere(mode, RUNS);
     }
 
     @ParameterizedTest
     @EnumSource(Crash.class)
+    @Tag("long")
     void soDoesAPowerCutInARestoreWithoutEntries(Crash mode) {
         cutPowerEverywhere(mode, List.of());
     }

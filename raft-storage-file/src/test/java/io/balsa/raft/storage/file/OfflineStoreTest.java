@@ -339,6 +339,7 @@ class OfflineStoreTest {
     @ParameterizedTest
     @EnumSource(Crash.class)
     @DisplayName("makes the new term durable before the forced entry, whenever the power is cut")
+    @Tag("long")
     void syncsTheTermBeforeTheForcedEntry(Crash mode) {
         boolean cut = true;
         for (int operation = 0; cut; operation++) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Real nodes and hosts that read oversized entries from their logs. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("long")
 class OversizedLoadsTest {
 
     private static final int LARGE_BYTES = 64 << 10;
@@ -32,7 +33,6 @@ class OversizedLoadsTest {
 
     @AutoClose
     private final Nodes nodes = new Nodes("shop")
-            .timingMillis(500, 20)
             .config(config ->
                     config.maxCommandBytes(LARGE_BYTES).maxPendingBytes(8192).maxBatchBytes(1024));
 
@@ -64,7 +64,6 @@ class OversizedLoadsTest {
         assertThat(mostAtOnce).hasValue(1);
     }
 
-    @Tag("long")
     @Test
     void followersWithFullDisksDoNotKeepAnotherFromCatchingUp() {
         AtomicBoolean full = new AtomicBoolean(true);

@@ -55,7 +55,6 @@ class EncryptedSnapshotTest {
 
     @AutoClose
     private final Nodes nodes = new Nodes("encrypted")
-            .timingMillis(200, 20)
             .config(config ->
                     config.snapshots(SnapshotConfig.builder().trailingEntries(0).build()));
 

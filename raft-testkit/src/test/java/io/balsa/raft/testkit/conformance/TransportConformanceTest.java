@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -125,6 +126,7 @@ class TransportConformanceTest {
         "SINGLE_LANE, keeps-lanes-apart, frames of other lanes are lost",
         "NO_CLUSTER_CHECK, rejects-other-clusters, from another cluster"
     })
+    @Tag("long")
     void namesASingleFault(Fault fault, String name, String finding) {
         TransportConformance.Check check = Stream.concat(
                         TransportConformance.checks().stream(), TransportConformance.congestionChecks().stream())
@@ -158,6 +160,7 @@ class TransportConformanceTest {
         "io.balsa.raft.testkit.conformance.TransportConformance#connectionChecks",
         "io.balsa.raft.testkit.conformance.TransportConformance#congestionChecks"
     })
+    @Tag("long")
     void passesTheConnectionChecksOnTheLocalNetwork(TransportConformance.Check check) {
         try (LocalNetwork network = new LocalNetwork(1)) {
             check.run(new Local(network::transport, Duration.ofSeconds(20)));

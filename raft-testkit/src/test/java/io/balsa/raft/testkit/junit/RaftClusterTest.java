@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.UnresolvedCommandException;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.TypedClient;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Timeout(30)
+@Timeout(60)
 final class RaftClusterTest {
 
     private static final Protocol<Long, Long, String, Long> PROTOCOL =
@@ -46,7 +47,8 @@ final class RaftClusterTest {
     }
 
     @RegisterExtension
-    final RaftCluster<Counter> cluster = RaftCluster.of(3, Counter::new);
+    final RaftCluster<Counter> cluster =
+            RaftCluster.of(3, Counter::new).config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
     private final TypedClient<Long, Long, String, Long> client = PROTOCOL.client(cluster);
 

@@ -6,6 +6,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.StateTable;
@@ -71,7 +72,8 @@ class RaftClusterViewsTest {
     }
 
     @RegisterExtension
-    final RaftCluster<StateMachine> cluster = RaftCluster.byId(3, RaftClusterViewsTest::guardedAt);
+    final RaftCluster<StateMachine> cluster = RaftCluster.<StateMachine>byId(3, RaftClusterViewsTest::guardedAt)
+            .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
     @Test
     void noViewSkipsAWrapperThatForwardsIt() {

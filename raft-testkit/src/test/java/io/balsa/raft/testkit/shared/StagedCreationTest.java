@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -91,6 +92,7 @@ class StagedCreationTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void aCrashAtAnyOperationLeavesEachGroupWholeOrAbsent(Crash mode) {
         boolean finished = false;
         for (int point = 0; !finished; point++) {

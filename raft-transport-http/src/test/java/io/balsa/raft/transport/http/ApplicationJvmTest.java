@@ -71,6 +71,7 @@ class ApplicationJvmTest {
     }
 
     @Test
+    @Tag("long")
     void neverAsksForAProxy() {
         List<URI> lookups = new CopyOnWriteArrayList<>();
         ProxySelector before = ProxySelector.getDefault();
@@ -114,6 +115,7 @@ class ApplicationJvmTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("long")
     void leaksNoDescriptorWhenItsPortIsTaken() throws IOException {
         try (Server owner = Server.start(1)) {
             long before = descriptors();

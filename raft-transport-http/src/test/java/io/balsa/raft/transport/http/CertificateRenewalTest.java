@@ -200,11 +200,7 @@ class CertificateRenewalTest {
             presented.put(node, certificate);
             return true;
         });
-        return Server.start(
-                id,
-                settings -> settings.tls(tls)
-                        .silenceTimeout(Duration.ofSeconds(1))
-                        .certificateCheckInterval(Duration.ofMillis(20)));
+        return Server.start(id, settings -> settings.tls(tls).certificateCheckInterval(Duration.ofMillis(20)));
     }
 
     private void trust(TestAuthority... trusted) throws IOException {

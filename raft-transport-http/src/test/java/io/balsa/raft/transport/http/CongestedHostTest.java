@@ -34,7 +34,7 @@ class CongestedHostTest {
     private static final int UNLIMITED = 1 << 29;
 
     /** Without CheckQuorum, the leaders stay in place while the link is blocked. */
-    private final Nodes nodes = new Nodes("shop").timingMillis(200, 20).config(config -> config.checkQuorum(false));
+    private final Nodes nodes = new Nodes("shop").config(config -> config.checkQuorum(false));
 
     private final Semaphore readableBytes = new Semaphore(UNLIMITED);
     private final HttpTransport leaderTransport = transport();
@@ -75,18 +75,15 @@ class CongestedHostTest {
                 List.of(Member.of(1, leaderTransport.address()), Member.of(2, followerTransport.address()));
         leader.create(group, members).join();
         follower.create(group, members).join();
-        await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(5))
-                .ignoreExceptions()
-                .untilAsserted(() -> {
-                    if (follower.group(group).status().isLeader()) {
-                        follower.group(group).transferLeadership(1).join();
-                    }
-                    assertThat(leader.group(group).propose(new byte[1])).succeedsWithin(TIMEOUT);
-                    assertThat(leader.group(group).status().isLeader()).isTrue();
-                    // Otherwise append could count the library's first membership entry as a command.
-                    assertThat(leader.group(group).status().membershipIndex()).isPositive();
-                });
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
+            if (follower.group(group).status().isLeader()) {
+                follower.group(group).transferLeadership(1).join();
+            }
+            assertThat(leader.group(group).propose(new byte[1])).succeedsWithin(TIMEOUT);
+            assertThat(leader.group(group).status().isLeader()).isTrue();
+            // Otherwise append could count the library's first membership entry as a command.
+            assertThat(leader.group(group).status().membershipIndex()).isPositive();
+        });
     }
 
     /** Returns once the leader has appended, and therefore sent, the commands. */
@@ -97,9 +94,7 @@ class CongestedHostTest {
         for (int i = 0; i < commands; i++) {
             commits.add(node.propose(new byte[bytes]));
         }
-        await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(5))
-                .until(() -> node.status().lastIndex() >= lastIndex);
+        await().atMost(TIMEOUT).until(() -> node.status().lastIndex() >= lastIndex);
         return commits;
     }
 

@@ -75,7 +75,7 @@ class ControlStreamTest {
     void aLeaderWhoseEntriesAreBlockedIsReplaced() throws IOException {
         List<HttpTransport> transports = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            transports.add(HttpTransport.builder().listen("127.0.0.1:0").build());
+            transports.add(Server.builder().listen("127.0.0.1:0").build());
             transports.get(i).bind();
             linkTo(transports.get(i));
         }

@@ -101,7 +101,7 @@ class DuplicateIdTest {
 
             member.close();
 
-            await().atMost(Duration.ofSeconds(30)).until(() -> other.link().connections() > 0);
+            await().until(() -> other.link().connections() > 0);
             awaitDelivery(impatient, other, 3);
         }
     }
@@ -128,7 +128,7 @@ class DuplicateIdTest {
             RaftNode other = nodes.start(nodes.builder(2)
                     .member(1, one.transport.address())
                     .member(2, listed)
-                    .transport(HttpTransport.builder().listen(ANY_PORT).build()));
+                    .transport(Server.builder().listen(ANY_PORT).build()));
 
             await().until(() -> other.health().has(RaftHealth.Kind.DUPLICATE_ID));
             assertThat(other.health().ready()).isFalse();

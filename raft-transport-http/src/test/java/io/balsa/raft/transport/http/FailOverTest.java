@@ -28,8 +28,7 @@ class FailOverTest {
 
     private void start() {
         for (int id = 1; id <= 3; id++) {
-            HttpTransport transport =
-                    HttpTransport.builder().listen("127.0.0.1:0").build();
+            HttpTransport transport = Server.builder().listen("127.0.0.1:0").build();
             transport.bind();
             transports.add(transport);
         }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -112,6 +113,7 @@ class HelloTest {
 
     @Test
     @DisplayName("from a node with a new store is accepted, and logged once")
+    @Tag("long")
     void acceptsANodeThatLostItsStore() throws IOException {
         try (RawPeer first = new RawPeer(server.transport.port())) {
             assertThat(first.sendHello(RawPeer.hello()).status()).isEqualTo(204);
@@ -133,8 +135,7 @@ class HelloTest {
     @DisplayName("that is refused repeatedly is logged once on each side, and the peer is unreachable")
     void logsARepeatedRefusalOnce() {
         try (CapturedLog log = CapturedLog.ofWarnings();
-                HttpTransport foreign =
-                        HttpTransport.builder().listen("127.0.0.1:0").build()) {
+                HttpTransport foreign = Server.builder().listen("127.0.0.1:0").build()) {
             Recorder foreignRecorder = new Recorder();
             foreign.start(new NodeIdentity("other", NodeId.of(2), 5), foreignRecorder);
             foreign.members(List.of(new Member(server.id, server.transport.address())));

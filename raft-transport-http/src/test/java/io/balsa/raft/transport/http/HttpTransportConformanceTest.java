@@ -22,7 +22,7 @@ class HttpTransportConformanceTest {
 
         @Override
         public Transport create(NodeId node) {
-            return settings.apply(HttpTransport.builder().listen("127.0.0.1:0")).build();
+            return settings.apply(Server.builder().listen("127.0.0.1:0")).build();
         }
 
         @Override
@@ -42,6 +42,7 @@ class HttpTransportConformanceTest {
         "io.balsa.raft.testkit.conformance.TransportConformance#connectionChecks",
         "io.balsa.raft.testkit.conformance.TransportConformance#congestionChecks"
     })
+    @Tag("long")
     void passesTheConnectionChecks(TransportConformance.Check check) {
         check.run(new Http("http://", settings -> settings));
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Commands that exceed the default frame limit, on real sockets. */
@@ -38,6 +39,7 @@ class LargeCommandsTest {
     private final MemoryStorage learnersStore = new MemoryStorage();
 
     @Test
+    @Tag("long")
     void oneSettingIsEnoughAndTheEntryIsSentOnce() {
         HttpTransport learnersTransport = bound("127.0.0.1:0");
         RaftNode leader = startLeader(learnersTransport.address());
@@ -52,6 +54,7 @@ class LargeCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void theLeaderRefusesWhatAConnectedMemberCannotReceive() {
         HttpTransport learnersTransport = bound("127.0.0.1:0");
         RaftNode leader = startLeader(learnersTransport.address());
@@ -68,6 +71,7 @@ class LargeCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void healthNamesAMemberThatLaterProvesUnableUntilItsLimitIsRaised() {
         HttpTransport learnersTransport = bound("127.0.0.1:0");
         String address = learnersTransport.address();
@@ -106,9 +110,10 @@ class LargeCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void oneSettingIsEnoughOnHosts() {
         List<HttpTransport> transports = Stream.generate(
-                        () -> HttpTransport.builder().listen("127.0.0.1:0").build())
+                        () -> Server.builder().listen("127.0.0.1:0").build())
                 .limit(2)
                 .toList();
         List<RaftHost> hosts = LongStream.of(1, 2)
@@ -129,18 +134,14 @@ class LargeCommandsTest {
 
     @Test
     void aTransportWhoseLimitsAreSetOrFixedIsRefused() {
-        Transport custom =
-                new ForwardingTransport(HttpTransport.builder().mounted().build()) {
-                    @Override
-                    public void raiseFrameLimit(int bytes) {}
-                };
+        Transport custom = new ForwardingTransport(Server.builder().mounted().build()) {
+            @Override
+            public void raiseFrameLimit(int bytes) {}
+        };
         for (Transport transport : List.of(
                 custom,
-                HttpTransport.builder().mounted().maxFrameBytes(8 * MIB).build(),
-                HttpTransport.builder()
-                        .mounted()
-                        .maxQueueBytes(Lane.ENTRIES, 16 * MIB)
-                        .build())) {
+                Server.builder().mounted().maxFrameBytes(8 * MIB).build(),
+                Server.builder().mounted().maxQueueBytes(Lane.ENTRIES, 16 * MIB).build())) {
             assertThatThrownBy(nodes.builder(1).member(1, "127.0.0.1:1").transport(transport)::build)
                     .hasMessageContainingAll("maxCommandBytes needs frames of 17826816 bytes");
             assertThatThrownBy(nodes.hostBuilder(1)
@@ -153,7 +154,7 @@ class LargeCommandsTest {
     @Test
     void aHeapThatIsTooSmallIsRefusedWithTheSizeThatItNeeds() {
         TransportChecks checks = new TransportChecks(
-                HttpTransport.builder().mounted().build(),
+                Server.builder().mounted().build(),
                 RaftConfig.builder().maxCommandBytes(128 * MIB).build());
 
         assertThat(checks.prepareForLargeCommands(1055L * MIB))
@@ -165,7 +166,7 @@ class LargeCommandsTest {
 
     /** Nodes raise the limit of a transport that is bound, but not yet started. */
     private static HttpTransport bound(String address) {
-        HttpTransport transport = HttpTransport.builder().listen(address).build();
+        HttpTransport transport = Server.builder().listen(address).build();
         transport.bind();
         return transport;
     }

@@ -40,10 +40,8 @@ class LatencyTest {
     private static final NodeId SILENT = NodeId.of(4);
 
     private final Semaphore replies = new Semaphore(0);
-    private final HttpTransport echo =
-            HttpTransport.builder().listen("127.0.0.1:0").build();
-    private final HttpTransport caller =
-            HttpTransport.builder().listen("127.0.0.1:0").build();
+    private final HttpTransport echo = Server.builder().listen("127.0.0.1:0").build();
+    private final HttpTransport caller = Server.builder().listen("127.0.0.1:0").build();
 
     @BeforeEach
     void connect() {

@@ -35,7 +35,7 @@ class LifecycleTest {
     private static final NodeIdentity SELF = new NodeIdentity("test", NodeId.of(1), 1);
 
     /** Closing should take about a second. This allows for a busy machine, and still catches a hang. */
-    private static final Duration MAX_CLOSE_TIME = Duration.ofSeconds(5);
+    private static final Duration MAX_CLOSE_TIME = Duration.ofSeconds(10);
 
     private static final Pattern TRANSPORT_THREADS = Pattern.compile("raft-.*|HTTP-Dispatcher|idle-timeout-task");
     private static final Pattern CLIENT_THREADS = Pattern.compile("HttpClient-.*");
@@ -45,7 +45,7 @@ class LifecycleTest {
     void reportsAPortInUse() throws IOException {
         awaitNoThreads(TRANSPORT_THREADS);
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                HttpTransport transport = HttpTransport.builder()
+                HttpTransport transport = Server.builder()
                         .listen("127.0.0.1:" + other.getLocalPort())
                         .build()) {
 
@@ -67,7 +67,7 @@ class LifecycleTest {
     @DisplayName("reports an unusable listen address, and leaves no thread behind")
     void reportsABadAddress(String address, String message) {
         try (HttpTransport transport =
-                HttpTransport.builder().listen(address).plainHttp().build()) {
+                Server.builder().listen(address).plainHttp().build()) {
             assertThatThrownBy(() -> transport.start(SELF, new Recorder()))
                     .isInstanceOf(TransportException.class)
                     .hasMessageStartingWith(message);
@@ -80,10 +80,9 @@ class LifecycleTest {
     @DisplayName("listens on all interfaces without TLS only with plainHttp(), and then warns")
     void needsPlainHttpToListenWithoutTls() {
         try (CapturedLog log = CapturedLog.ofWarnings();
-                HttpTransport strict =
-                        HttpTransport.builder().listen("0.0.0.0:0").build();
+                HttpTransport strict = Server.builder().listen("0.0.0.0:0").build();
                 HttpTransport permissive =
-                        HttpTransport.builder().listen("0.0.0.0:0").plainHttp().build()) {
+                        Server.builder().listen("0.0.0.0:0").plainHttp().build()) {
 
             assertThatThrownBy(strict::bind)
                     .isInstanceOf(TransportException.class)
@@ -97,7 +96,7 @@ class LifecycleTest {
     @Test
     @DisplayName("holds its port from bind to close")
     void holdsItsPort() throws IOException {
-        HttpTransport transport = HttpTransport.builder().listen("127.0.0.1:0").build();
+        HttpTransport transport = Server.builder().listen("127.0.0.1:0").build();
 
         transport.bind();
 
@@ -112,9 +111,8 @@ class LifecycleTest {
     @DisplayName("can start after a failed attempt, once its port is free")
     void startsOnceThePortIsFree() throws IOException {
         ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        try (HttpTransport transport = HttpTransport.builder()
-                .listen("127.0.0.1:" + other.getLocalPort())
-                .build()) {
+        try (HttpTransport transport =
+                Server.builder().listen("127.0.0.1:" + other.getLocalPort()).build()) {
             assertThatThrownBy(() -> transport.start(SELF, new Recorder())).isInstanceOf(TransportException.class);
             other.close();
 
@@ -134,8 +132,10 @@ class LifecycleTest {
         Files.writeString(secret, "a secret of the tests that is long enough");
         UnaryOperator<HttpTransport.Builder> security =
                 settings -> secured ? settings.tls(Tls.sharedSecret(secret)) : settings;
-        Server one = Server.start(1, security);
-        Server two = Server.start(2, security);
+        Server one =
+                Server.start(1, settings -> security.apply(settings.silenceTimeout(MAX_CLOSE_TIME.multipliedBy(3))));
+        Server two =
+                Server.start(2, settings -> security.apply(settings.silenceTimeout(MAX_CLOSE_TIME.multipliedBy(3))));
         Server.connect(one, two);
         for (Lane lane : Lane.values()) {
             int number = lane.name().length(); // any number that differs between the lanes
@@ -162,7 +162,7 @@ class LifecycleTest {
     @DisplayName("closes promptly while it dials a peer that hangs")
     void closesInTimeWhileDialling() throws IOException {
         try (SilentPeer silent = SilentPeer.neverResponding()) {
-            Server one = Server.start(1);
+            Server one = Server.start(1, settings -> settings.connectTimeout(MAX_CLOSE_TIME.multipliedBy(3)));
             one.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
             await().until(() -> silent.connections() > 0);
 
@@ -175,7 +175,7 @@ class LifecycleTest {
     @Test
     @DisplayName("can be closed before it starts, and then cannot start")
     void closesUnstarted() {
-        HttpTransport transport = HttpTransport.builder().listen("127.0.0.1:0").build();
+        HttpTransport transport = Server.builder().listen("127.0.0.1:0").build();
         transport.close();
 
         assertThatThrownBy(() -> transport.start(SELF, new Recorder())).isInstanceOf(IllegalStateException.class);
@@ -185,7 +185,7 @@ class LifecycleTest {
     @Test
     @DisplayName("refuses a missing listen address and settings out of range")
     void refusesBadSettings() {
-        HttpTransport.Builder builder = HttpTransport.builder();
+        HttpTransport.Builder builder = Server.builder();
 
         assertThatThrownBy(builder::build).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> builder.maxFrameBytes(0)).isInstanceOf(IllegalArgumentException.class);

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,11 +32,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MemberAddressesTest {
 
     @AutoClose
-    private final Nodes nodes = new Nodes("shop").timingMillis(300, 30);
+    private final Nodes nodes = new Nodes("shop");
 
     private RaftNode.Builder http(int id, String address) {
-        return nodes.builder(id)
-                .transport(HttpTransport.builder().listen(address).build());
+        return nodes.builder(id).transport(Server.builder().listen(address).build());
     }
 
     /** A network in memory, which claims to have socket addresses. It never dials one. */
@@ -71,6 +71,7 @@ class MemberAddressesTest {
     @ParameterizedTest
     @CsvSource({"ids or roles, c:1, 0, true", "addresses, d:1, 0, false", "priorities, http://c:1, 5, false"})
     @DisplayName("are one of the fields that a refused bootstrap names")
+    @Tag("long")
     void refusalNamesTheField(String field, String third, int priority, boolean learner) {
         for (int id = 1; id <= 3; id++) {
             RaftNode.Builder builder =
@@ -96,6 +97,7 @@ class MemberAddressesTest {
         "a:1, HTTPS://A:01, nodes 1 and 2 have the same address"
     })
     @DisplayName("are checked at an empty node's start, but not once it has data, nor if they are opaque")
+    @Tag("long")
     void checkedOnlyWhileEmpty(String first, String second, String problem) {
         MemoryStorage store = new MemoryStorage();
         RaftNode empty = nodes.add(pair(1, first, second).transport(sockets()));
@@ -124,6 +126,7 @@ class MemberAddressesTest {
     @ParameterizedTest
     @CsvSource({"0.0.0.0:1, true", "0.0.0.0:1, false", "b:1, true", "b:1, false"})
     @DisplayName("do not keep an emptied member out that follows the advice of its refusal")
+    @Tag("long")
     void emptiedMemberReturns(String mistake, boolean joins) {
         for (int id = 1; id <= 3; id++) {
             nodes.start(pair(id, "a:1", "b:1").member(3, mistake).explicitBootstrap());

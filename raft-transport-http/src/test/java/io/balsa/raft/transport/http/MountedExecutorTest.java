@@ -126,7 +126,7 @@ class MountedExecutorTest {
 
     @Test
     void worksBehindAFilterThatClosesEachExchange() throws Exception {
-        Application application = mount(executor("wrapped", 4), builder().silenceTimeout(Duration.ofSeconds(10)));
+        Application application = mount(executor("wrapped", 4), builder());
         application.context().getFilters().add(Filter.afterHandler("closes", HttpExchange::close));
 
         deliverOnEveryLane(peer(2, application, settings -> settings));
@@ -135,8 +135,9 @@ class MountedExecutorTest {
     }
 
     @Test
+    @Tag("long")
     void closesTheConnectionOfAStreamThatHasOutlivedItsHandler() throws Exception {
-        Application application = mount(executor("fixed", 1), builder().silenceTimeout(Duration.ofSeconds(1)));
+        Application application = mount(executor("fixed", 1), builder());
         try (CapturedLog log = CapturedLog.ofWarnings();
                 RawPeer peer = new RawPeer(application.port())) {
             peer.openStream();
@@ -243,7 +244,7 @@ class MountedExecutorTest {
     }
 
     private static HttpTransport.Builder builder() {
-        return HttpTransport.builder().mounted().silenceTimeout(Server.SILENCE_TIMEOUT);
+        return Server.builder().mounted();
     }
 
     private Application mount(Executor executor, HttpTransport.Builder settings) throws IOException {
@@ -285,7 +286,7 @@ class MountedExecutorTest {
         List<Lane> lanes = List.of(Lane.values());
         for (Lane lane : lanes) {
             int number = (int) peer.id.value() * lanes.size() + lanes.indexOf(lane);
-            await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 peer.send(SELF, Frames.numbered(lane, number));
                 assertThat(recorder.numbers()).contains(number);
             });

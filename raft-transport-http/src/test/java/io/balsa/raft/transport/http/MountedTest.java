@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +52,7 @@ class MountedTest {
     void sharesAServer() throws Exception {
         HttpServer server = HttpServer.create(loopback(), 0);
         server.setExecutor(threads);
-        HttpTransport mounted = HttpTransport.builder().mounted().build();
+        HttpTransport mounted = Server.builder().mounted().build();
         try (Server two = Server.start(2)) {
             serve(server, mounted);
             assertThat(status(server, HttpTransport.PATH + "hello")).isEqualTo(503);
@@ -78,11 +79,12 @@ class MountedTest {
 
     @Test
     @DisplayName("carries every lane with only two threads for its peer")
+    @Tag("long")
     void fitsASmallPool() throws Exception {
         HttpServer server = HttpServer.create(loopback(), 0);
         ExecutorService pool = Executors.newFixedThreadPool(2);
         server.setExecutor(pool);
-        try (HttpTransport mounted = HttpTransport.builder().mounted().build();
+        try (HttpTransport mounted = Server.builder().mounted().build();
                 Server two = Server.start(2)) {
             serve(server, mounted);
             mounted.start(SELF, recorder);
@@ -97,14 +99,13 @@ class MountedTest {
 
     @Test
     @DisplayName("configures the server's TLS")
+    @Tag("long")
     void sharesASecuredServer() throws Exception {
         Path secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(2));
         HttpsServer server = HttpsServer.create(loopback(), 0);
         server.setExecutor(threads);
-        try (HttpTransport mounted = HttpTransport.builder()
-                        .mounted()
-                        .tls(Tls.sharedSecret(secret))
-                        .build();
+        try (HttpTransport mounted =
+                        Server.builder().mounted().tls(Tls.sharedSecret(secret)).build();
                 Server two = Server.start(2, settings -> settings.tls(Tls.sharedSecret(secret)))) {
             server.setHttpsConfigurator(mounted.httpsConfigurator());
             serve(server, mounted);
@@ -120,10 +121,11 @@ class MountedTest {
 
     @Test
     @DisplayName("rejects peers if it has TLS but the server does not")
+    @Tag("long")
     void rejectsPeersWithoutTls() throws Exception {
         Path secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(2));
         assertRefused(
-                HttpTransport.builder().mounted().tls(Tls.sharedSecret(secret)).build(),
+                Server.builder().mounted().tls(Tls.sharedSecret(secret)).build(),
                 threads,
                 "the peer rejected this node: the client connected without TLS");
     }
@@ -132,7 +134,7 @@ class MountedTest {
     @DisplayName("rejects peers if the server has no executor, because one stream would block it")
     void needsAnExecutor() throws Exception {
         assertRefused(
-                HttpTransport.builder().mounted().build(),
+                Server.builder().mounted().build(),
                 null,
                 "the peer rejected this node: the host HTTP server has no executor; set one");
     }
@@ -140,8 +142,8 @@ class MountedTest {
     @Test
     @DisplayName("cannot also have a listen address")
     void hasNoAddress() {
-        assertThatThrownBy(() ->
-                        HttpTransport.builder().mounted().listen("127.0.0.1:0").build())
+        assertThatThrownBy(
+                        () -> Server.builder().mounted().listen("127.0.0.1:0").build())
                 .isInstanceOf(IllegalStateException.class);
     }
 

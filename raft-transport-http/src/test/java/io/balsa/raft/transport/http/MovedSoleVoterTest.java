@@ -7,7 +7,6 @@ import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.storage.MemoryStorage;
-import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +24,7 @@ class MovedSoleVoterTest {
     private final MemoryStorage secondStore = new MemoryStorage();
 
     @AutoClose
-    private final Nodes nodes = new Nodes("test").timingMillis(600, 50);
+    private final Nodes nodes = new Nodes("test");
 
     @Test
     @DisplayName("can add a voter, and both elect a leader again after a restart")
@@ -93,7 +92,7 @@ class MovedSoleVoterTest {
     }
 
     private static HttpTransport bound(String address) {
-        HttpTransport transport = HttpTransport.builder().listen(address).build();
+        HttpTransport transport = Server.builder().listen(address).build();
         transport.bind();
         return transport;
     }
@@ -110,8 +109,7 @@ class MovedSoleVoterTest {
     }
 
     private void commit() {
-        await().atMost(Duration.ofSeconds(30))
-                .ignoreExceptions()
+        await().ignoreExceptions()
                 .until(() -> nodes.leader().propose(new byte[1]).join().index() > 0);
     }
 }

@@ -3,7 +3,6 @@ package io.balsa.raft.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,7 +47,7 @@ class OnDemandLinkTest {
     void losesAnIdleLinkAndIsReachedAgain() {
         Server.awaitDelivery(one, two, 1);
 
-        await().atMost(Duration.ofSeconds(30)).until(() -> one.transport.links().isEmpty());
+        await().until(() -> one.transport.links().isEmpty());
 
         await().until(() -> one.recorder.unreachable().contains(two.id));
         assertThat(one.recorder.gone()).isEmpty();

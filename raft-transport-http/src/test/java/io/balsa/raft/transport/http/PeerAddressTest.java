@@ -72,6 +72,7 @@ class PeerAddressTest {
     }
 
     @Test
+    @Tag("long")
     void isNotLearnedFromTheHolderOfAnotherNodesCertificate(@TempDir Path directory) throws Exception {
         TestAuthority authority = new TestAuthority("authority", directory);
         Tls tlsOfTwo = authority.tls(authority.issue(2));
@@ -107,20 +108,19 @@ class PeerAddressTest {
     @Test
     @Tag("long")
     void isDialledOnlyOnDemandForANonMember() {
-        try (Server two = Server.start(2)) {
-            advertiseTo(two, one);
-            awaitDelivery(one, two, 1);
+        Duration silence = Duration.ofMillis(250); // an unused link closes after ten of these
+        try (Server impatient = Server.start(1, settings -> settings.silenceTimeout(silence));
+                Server two = Server.start(2, settings -> settings.silenceTimeout(silence))) {
+            advertiseTo(two, impatient);
+            awaitDelivery(impatient, two, 1);
             AtomicLong before = new AtomicLong();
 
-            await("the end of keep-alives")
-                    .atMost(Duration.ofSeconds(30))
-                    .pollInterval(Server.SILENCE_TIMEOUT)
-                    .until(() -> {
-                        long bytes = two.link().received().bytes();
-                        return before.getAndSet(bytes) == bytes;
-                    });
+            await("the end of keep-alives").pollInterval(silence).until(() -> {
+                long bytes = two.link().received().bytes();
+                return before.getAndSet(bytes) == bytes;
+            });
 
-            awaitDelivery(one, two, 2);
+            awaitDelivery(impatient, two, 2);
         }
     }
 
@@ -149,7 +149,7 @@ class PeerAddressTest {
     }
 
     private static HttpTransport boundTransport() {
-        HttpTransport transport = HttpTransport.builder().listen("127.0.0.1:0").build();
+        HttpTransport transport = Server.builder().listen("127.0.0.1:0").build();
         transport.bind();
         return transport;
     }

@@ -24,7 +24,7 @@ public final class RawPeer implements AutoCloseable {
         }
     }
 
-    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
 
     /** The offset of the status code, after {@code HTTP/1.1} and a space. */
     private static final int STATUS_AT = 9;

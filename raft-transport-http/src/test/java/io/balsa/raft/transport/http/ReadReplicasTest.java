@@ -132,7 +132,7 @@ class ReadReplicasTest {
 
     private void bind(int count) {
         for (int i = 0; i < count; i++) {
-            transports.add(HttpTransport.builder().listen("127.0.0.1:0").build());
+            transports.add(Server.builder().listen("127.0.0.1:0").build());
             transports.get(i).bind();
         }
     }

@@ -69,9 +69,7 @@ class ReverseProxyTest {
                 awaitDelivery(one, two, 0);
 
                 sendSmallAndLargeFrames(one, two);
-                await().during(Duration.ofSeconds(12))
-                        .atMost(Duration.ofSeconds(30))
-                        .until(() -> one.link().connected());
+                await().during(Duration.ofSeconds(12)).until(() -> one.link().connected());
                 assertThat(one.link().connections()).isOne();
 
                 two.transport.close();

@@ -35,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class SecondBootstrapTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
     private static final List<Integer> INITIAL = List.of(1, 2, 3);
     private static final int SPARE = 4;
 
@@ -95,7 +94,7 @@ class SecondBootstrapTest {
 
         private final Duration pause;
         private final SortedMap<Integer, Integer> ports = new TreeMap<>();
-        private final Nodes nodes = new Nodes("test").timingMillis(150, 15);
+        private final Nodes nodes = new Nodes("test").config(config -> config.electionTimeout(Duration.ofMillis(150)));
 
         /** Every failed dial is followed by this pause. */
         Cluster(Duration pause) {
@@ -108,16 +107,15 @@ class SecondBootstrapTest {
 
         void bootstrap(String host) {
             start(List.of(1, 2, 3, SPARE), "127.0.0.1", host);
-            await().atMost(PATIENCE)
-                    .until(() -> nodes.get(SPARE).status().membership().contains(NodeId.of(SPARE))
-                            && nodes.get(SPARE).health().ready());
+            await().until(() -> nodes.get(SPARE).status().membership().contains(NodeId.of(SPARE))
+                    && nodes.get(SPARE).health().ready());
         }
 
         /** Starts these nodes empty, each on the port that it had before. */
         void start(List<Integer> ids, String listenHost, String host) {
             SortedMap<Integer, HttpTransport> transports = new TreeMap<>();
             for (int id : ids) {
-                HttpTransport transport = HttpTransport.builder()
+                HttpTransport transport = Server.builder()
                         .listen(listenHost + ":" + port(id))
                         .reconnect(pause, pause)
                         .random(new LongestPause())
@@ -143,11 +141,10 @@ class SecondBootstrapTest {
         }
 
         void requireNoBootstrap() {
-            await().atMost(PATIENCE)
-                    .until(() -> INITIAL.stream()
-                            .map(nodes::get)
-                            .allMatch(node -> node.status().lastIndex() > 0
-                                    || node.health().has(RaftHealth.Kind.CANNOT_VOTE)));
+            await().until(() -> INITIAL.stream()
+                    .map(nodes::get)
+                    .allMatch(node ->
+                            node.status().lastIndex() > 0 || node.health().has(RaftHealth.Kind.CANNOT_VOTE)));
             assertThat(INITIAL)
                     .allSatisfy(id -> assertThat(nodes.get(id).status().lastIndex())
                             .as("the last index of node %d", id)

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import java.time.Duration;
@@ -15,19 +16,19 @@ import java.util.function.UnaryOperator;
 /** A started transport with its receiver. */
 public final class Server implements AutoCloseable {
 
-    public static final Duration SILENCE_TIMEOUT = Duration.ofMillis(250);
-
     public final NodeId id;
     public final Recorder recorder = new Recorder();
     public final HttpTransport transport;
 
     private Server(long id, String listen, UnaryOperator<HttpTransport.Builder> settings) {
         this.id = NodeId.of(id);
-        transport = settings.apply(HttpTransport.builder()
-                        .listen(listen)
-                        .silenceTimeout(SILENCE_TIMEOUT)
-                        .reconnect(Duration.ofMillis(5), Duration.ofMillis(50)))
+        transport = settings.apply(builder().listen(listen).reconnect(Duration.ofMillis(5), Duration.ofMillis(50)))
                 .build();
+    }
+
+    /** Returns a builder whose timeouts outlast a pause of the JVM. */
+    public static HttpTransport.Builder builder() {
+        return HttpTransport.builder().connectTimeout(Timeouts.ABOVE_PAUSES).silenceTimeout(Timeouts.ABOVE_PAUSES);
     }
 
     public static Server start(long id) {

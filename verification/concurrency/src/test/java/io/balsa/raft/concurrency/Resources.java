@@ -174,7 +174,6 @@ final class Resources {
     void assertAllClosed() {
         await().pollInSameThread()
                 .dontCatchUncaughtExceptions()
-                .pollInterval(Duration.ofMillis(10))
                 .atMost(LINGER)
                 .untilAsserted(() -> assertThat(leftOpen()).as("left open").isEmpty());
         assertThat(faults.stream().distinct()).as("unexpected failures").isEmpty();

@@ -11,6 +11,7 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
@@ -45,6 +46,7 @@ abstract class LeasesContract<S extends TimedStateMachine> {
 
     @RegisterExtension
     final RaftCluster<S> cluster = RaftCluster.<S>byId(3, id -> stateMachine(id, directory.resolve(generation + id)))
+            .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES))
             .config(config ->
                     config.snapshots(SnapshotConfig.builder().trailingEntries(0).build()));
 
@@ -170,7 +172,7 @@ abstract class LeasesContract<S extends TimedStateMachine> {
     }
 
     private void awaitLive(long leases) {
-        await().atMost(Duration.ofSeconds(30)).until(() -> client.read("live").join() == leases);
+        await().until(() -> client.read("live").join() == leases);
     }
 
     /** A node that had lost the time would store another deadline for the new lease. */

@@ -16,7 +16,6 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -55,7 +54,6 @@ final class DatabaseCorruptionTest {
 
     @AutoClose
     private final Nodes nodes = new Nodes("corruption")
-            .timingMillis(200, 20)
             .config(config -> config.snapshots(SnapshotConfig.builder()
                     .trailingEntries(0)
                     .chunkBytes(32 << 10)
@@ -211,8 +209,6 @@ final class DatabaseCorruptionTest {
         nodes.all()
                 .forEach(node -> await(situation)
                         .pollInSameThread()
-                        .pollDelay(Duration.ZERO)
-                        .atMost(Duration.ofSeconds(60))
                         .untilAsserted(
                                 () -> assertThat(node.health().problems()).isEmpty()));
     }
@@ -221,9 +217,6 @@ final class DatabaseCorruptionTest {
     private <T> T retry(String what, Callable<T> attempt) {
         return await(what)
                 .pollInSameThread()
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofSeconds(60))
                 .failFast(() -> nodes.all()
                         .forEach(node -> assertThat(node.health().live())
                                 .as("%s: %s", what, node.health())

@@ -10,6 +10,7 @@ import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.rocksdb.RocksStateMachine;
 import io.balsa.raft.sqlite.SqliteCommands;
 import io.balsa.raft.sqlite.SqliteImport;
@@ -171,7 +172,8 @@ class DatabaseGuidesTest {
         final SqliteStateMachine database = new SqliteStateMachine(home.resolve("customers.db"), new Customers());
 
         @RegisterExtension
-        final RaftCluster<StateMachine> cluster = RaftCluster.of(1, () -> database);
+        final RaftCluster<StateMachine> cluster = RaftCluster.<StateMachine>of(1, () -> database)
+                .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
         @Test
         void duplicateNameFailsItsCommand() {
@@ -189,8 +191,9 @@ class DatabaseGuidesTest {
     class WithConcurrentQueries {
 
         @RegisterExtension
-        final RaftCluster<StateMachine> cluster =
-                RaftCluster.of(1, () -> new CustomerSearch().stateMachine(home.resolve("search.db")));
+        final RaftCluster<StateMachine> cluster = RaftCluster.<StateMachine>of(
+                        1, () -> new CustomerSearch().stateMachine(home.resolve("search.db")))
+                .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
         @Test
         void searchCountsTheMatchingNames() {
@@ -213,7 +216,8 @@ class DatabaseGuidesTest {
         });
 
         @RegisterExtension
-        final RaftCluster<StateMachine> cluster = RaftCluster.of(1, () -> database);
+        final RaftCluster<StateMachine> cluster = RaftCluster.<StateMachine>of(1, () -> database)
+                .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
         @Test
         void querySeesTheCommand() {

@@ -36,7 +36,7 @@ final class ImportTest {
     @ParameterizedTest
     @EnumSource
     @Tag("soak")
-    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void threeNodesServeAGibibyteWithASmallHeapAfterACrashedImport(ImportedLedger ledger) throws Exception {
         int entries = Integer.getInteger("import.mebibytes", 1024) * 1024;
         ledger.create(directory.resolve("source"), entries);

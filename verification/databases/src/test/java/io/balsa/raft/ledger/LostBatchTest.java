@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,7 +47,7 @@ final class LostBatchTest {
     private Path root;
 
     @AutoClose
-    private final Nodes nodes = new Nodes("lost").timingMillis(200, 20);
+    private final Nodes nodes = new Nodes("lost");
 
     private final Map<Integer, Server> servers = new TreeMap<>();
     private final Map<Integer, StateMachine> machines = new ConcurrentHashMap<>();
@@ -117,9 +116,6 @@ final class LostBatchTest {
 
     private static <T> T retry(Callable<T> attempt) {
         return await().pollInSameThread()
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofSeconds(60))
                 .ignoreExceptionsInstanceOf(Exception.class)
                 .until(attempt, result -> true);
     }

@@ -2,7 +2,6 @@ package io.balsa.raft.ledger;
 
 import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -48,9 +47,7 @@ final class TransferLoad implements AutoCloseable {
 
     void awaitMore(int transfers) {
         int target = acknowledged.get() + transfers;
-        await().atMost(LedgerCluster.PATIENCE)
-                .pollInterval(Duration.ofMillis(5))
-                .until(() -> acknowledged.get() >= target);
+        await().atMost(LedgerCluster.PATIENCE).until(() -> acknowledged.get() >= target);
     }
 
     /** Resolves the transfers in flight, and returns the sum of all that succeeded. */

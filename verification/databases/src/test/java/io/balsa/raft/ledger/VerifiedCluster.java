@@ -21,7 +21,6 @@ import io.balsa.raft.transport.LocalNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,8 +60,7 @@ final class VerifiedCluster implements AutoCloseable {
 
     private record Server(IntFunction<RaftNode> groups, Runnable stop, RaftEndpoint endpoint) {}
 
-    private final Nodes nodes =
-            new Nodes("ledger").timingMillis(400, 40).config(config -> config.forwardProposals(true));
+    private final Nodes nodes = new Nodes("ledger").config(config -> config.forwardProposals(true));
     final LocalNetwork network = nodes.network;
 
     private final Path directory;
@@ -109,8 +107,7 @@ final class VerifiedCluster implements AutoCloseable {
 
     /** Commits a transfer, and waits until every running replica has applied it. */
     void transfer(int group, String command) {
-        Applied applied = await().pollDelay(Duration.ZERO)
-                .ignoreExceptions()
+        Applied applied = await().ignoreExceptions()
                 .until(() -> leader(group).propose(command.getBytes(UTF_8)).join(), Objects::nonNull);
         servers.keySet().stream()
                 .map(id -> node(id, group).awaitApplied(applied.index()))

@@ -126,7 +126,7 @@ class RecoveryPointDrillTest {
 
             first.node.membership().addLearner(2, url(ports.get(7))).join();
             long index = first.node.propose(new byte[Long.BYTES]).join().index();
-            await().atMost(PATIENCE).until(() -> second.node.status().appliedIndex() >= index);
+            await().until(() -> second.node.status().appliedIndex() >= index);
             assertThat(second.read()).isEqualTo(first.read());
         }
     }
@@ -190,12 +190,12 @@ class RecoveryPointDrillTest {
     private void awaitMark() {
         File times = directory.resolve("archive/generation-000000001/times").toFile();
         long bytes = times.length();
-        await().atMost(PATIENCE).until(() -> times.length() > bytes);
+        await().until(() -> times.length() > bytes);
     }
 
     private void awaitWrites() {
         int goal = acknowledged.size() + WRITES_PER_STEP;
-        await().atMost(PATIENCE).until(() -> acknowledged.size() >= goal);
+        await().until(() -> acknowledged.size() >= goal);
     }
 
     private ListServer restore(Store store, String home, String options) throws IOException {
@@ -207,7 +207,7 @@ class RecoveryPointDrillTest {
         balsa("restore " + source + " --data @" + home + "/raft --id 1 --address " + address + options);
         ListServer server =
                 new ListServer(store, directory.resolve(home), 1, ports.get(6), node -> node.member(1, address));
-        await().atMost(PATIENCE).until(() -> server.node.status().isLeader());
+        await().until(() -> server.node.status().isLeader());
         return server;
     }
 

@@ -17,14 +17,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -85,7 +83,7 @@ class SkipsInAReplayTest {
                 .join();
         append(leader, 2);
         var _ = leader.propose(command(POISON));
-        ApplyFailure failure = soon().until(() -> facts(leader).applyFailure(), Optional::isPresent)
+        ApplyFailure failure = await().until(() -> facts(leader).applyFailure(), Optional::isPresent)
                 .orElseThrow();
         List.of(1, 2, 3).forEach(nodes::stop);
         return failure;
@@ -94,16 +92,16 @@ class SkipsInAReplayTest {
     /** Returns the last command's index. */
     private long skipInOldCluster(long poison) throws IOException {
         RaftNode leader = startOldCluster();
-        soon().until(() -> facts(leader).loggedSkips().contains(poison));
+        await().until(() -> facts(leader).loggedSkips().contains(poison));
         long end = append(leader, 3);
-        soon().until(() -> nodes.all().stream().allMatch(node -> node.status().appliedIndex() >= end));
+        await().until(() -> nodes.all().stream().allMatch(node -> node.status().appliedIndex() >= end));
         List.of(1, 2, 3).forEach(nodes::stop);
         return end;
     }
 
     private void compactWitness(long end) throws IOException {
         startOldCluster();
-        soon().until(() -> nodes.get(3).status().appliedIndex() >= end);
+        await().until(() -> nodes.get(3).status().appliedIndex() >= end);
         assertThat(nodes.get(3).snapshots().trigger().join().index()).isGreaterThanOrEqualTo(end);
         List.of(1, 2, 3).forEach(nodes::stop);
     }
@@ -150,7 +148,7 @@ class SkipsInAReplayTest {
         RaftNode restored = nodes.get(first);
         RaftNode joiner = start(
                 second, store, nodes.builder(second).member(first, peer(first)).join());
-        soon().ignoreExceptions()
+        await().ignoreExceptions()
                 .untilAsserted(() ->
                         restored.membership().addLearner(second, peer(second)).join());
         joiner.awaitApplied(append(restored, 4)).join();
@@ -192,9 +190,5 @@ class SkipsInAReplayTest {
 
     private static Diagnosis facts(RaftNode node) {
         return NodeDoor.of(node).diagnosis().orElseThrow();
-    }
-
-    private static ConditionFactory soon() {
-        return await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(10));
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.async.SharedThreads;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
@@ -38,7 +39,7 @@ class AbandonedQueryTest {
     private static final int THREADS = SharedThreads.QUERIES_PER_REPLICA;
     private static final Duration LONG = Duration.ofMinutes(5);
 
-    private final Nodes nodes = new Nodes("views").timingMillis(100, 20);
+    private final Nodes nodes = new Nodes("views");
     private final List<Reports> programs = new ArrayList<>();
 
     @TempDir
@@ -69,10 +70,7 @@ class AbandonedQueryTest {
     }
 
     private static void await(Callable<Boolean> condition) {
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(30))
-                .pollInterval(Duration.ofMillis(2))
-                .until(condition);
+        Awaitility.await().pollInterval(Duration.ofMillis(2)).until(condition);
     }
 
     private void awaitRunning(int count) {
@@ -155,7 +153,7 @@ class AbandonedQueryTest {
     void ofARemoteClientStopsWhenItTimesOutOrCloses() {
         start(Store.SQLITE, false);
         try (RaftEndpoint endpoint = RaftEndpoint.builder(node).start()) {
-            try (RaftClient impatient = clientOf(endpoint, Duration.ofSeconds(1))) {
+            try (RaftClient impatient = clientOf(endpoint, Timeouts.ABOVE_PAUSES)) {
                 CompletableFuture<Long> late = impatient.typed(PROTOCOL).read(ReadPolicy.LOCAL, Reports.REPORT);
                 await(late::isCompletedExceptionally);
                 awaitRunning(0);

@@ -54,7 +54,6 @@ final class FaultyCluster implements AutoCloseable {
     private final Map<Long, Server> servers = new ConcurrentHashMap<>();
     private final List<Thread> callers = new ArrayList<>();
     private final Nodes nodes = new Nodes("views")
-            .timingMillis(600, 60)
             .config(config -> config.leaseReads(true)
                     .forwardProposals(true)
                     .snapshots(SnapshotConfig.builder()
@@ -149,7 +148,6 @@ final class FaultyCluster implements AutoCloseable {
     private void awaitWrites(long more) {
         long goal = history.counts().getOrDefault("write", 0L) + more;
         await("further writes")
-                .atMost(Duration.ofMinutes(1))
                 .until(() -> history.counts().getOrDefault("write", 0L) >= goal
                         || !history.violations().isEmpty());
     }

@@ -15,7 +15,6 @@ import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +32,6 @@ class HeldQueryTest {
 
     private final Register register = new Register();
     private final Nodes nodes = new Nodes("views")
-            .timingMillis(300, 20)
             .config(config ->
                     config.snapshots(SnapshotConfig.builder().trailingEntries(0).build()));
 
@@ -63,7 +61,7 @@ class HeldQueryTest {
         start(store, 1, 3, new Register());
         start(store, 2, 3, new Register());
         RaftNode follower = start(store, 3, 3, register);
-        await().pollDelay(Duration.ZERO).ignoreExceptions().until(() -> {
+        await().ignoreExceptions().until(() -> {
             if (nodes.leader().equals(follower)) {
                 follower.transferLeadership(1).join();
             }
@@ -74,8 +72,7 @@ class HeldQueryTest {
     }
 
     private void write(long value, List<RaftNode> appliers) {
-        long index = await().pollDelay(Duration.ZERO)
-                .ignoreExceptions()
+        long index = await().ignoreExceptions()
                 .until(
                         () -> Nodes.leaderAmong(appliers)
                                 .propose(PROTOCOL.commands().encode(value))

@@ -15,7 +15,6 @@ import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.typed.TypedClient;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -55,9 +54,7 @@ class QueryPathsTest {
     }
 
     private static RaftNode ready(RaftNode node) {
-        await().pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(5))
-                .until(() -> node.health().ready());
+        await().until(() -> node.health().ready());
         return node;
     }
 

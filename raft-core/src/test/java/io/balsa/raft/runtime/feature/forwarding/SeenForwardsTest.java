@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("SeenForwardsTest: The duplicate filter for forwarded proposals")
@@ -103,6 +104,7 @@ class SeenForwardsTest {
 
     @Test
     @DisplayName("forgets removed nodes, but never the latest incarnation of a member, however low its numbers are")
+    @Tag("long")
     void keepsQuietMembers() {
         assertThat(add(THREE, 7, 1)).isEqualTo(Verdict.NEW);
 

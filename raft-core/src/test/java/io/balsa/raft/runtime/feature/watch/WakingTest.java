@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,6 +91,7 @@ class WakingTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     @DisplayName("wakes each watch whose answer it changes, and leaves only a field to the sweep")
+    @Tag("long")
     void model(long seed) throws IOException {
         Random random = new Random(seed);
         List<String> queries = queries(random);
@@ -274,6 +276,7 @@ class WakingTest {
 
     @Test
     @DisplayName("that wakes watches all the time takes a tenth of the thread, and leaves the sweep its own")
+    @Tag("long")
     void sweepKeepsItsRate() {
         node.apply("put a 0");
         IntStream.range(0, 400).forEach(i -> assertThat(parked("get x" + i)).isNotDone());
@@ -288,6 +291,7 @@ class WakingTest {
 
     @Test
     @DisplayName("that ends watches all the time leaves the sweep its rate, although they are renewed")
+    @Tag("long")
     void renewalsSpareTheSweep() {
         IntStream.range(0, 400).forEach(i -> assertThat(parked("get x" + i)).isNotDone());
         Map<String, Watch<String>> busy = new LinkedHashMap<>();
@@ -315,6 +319,7 @@ class WakingTest {
 
     @Test
     @DisplayName("to a table that many watches scan in vain leaves them to the sweep, and delays no other watch")
+    @Tag("long")
     void busyTable() {
         node.apply("put a 0");
         IntStream.range(0, 400).forEach(i -> assertThat(parked("size " + i)).isNotDone());

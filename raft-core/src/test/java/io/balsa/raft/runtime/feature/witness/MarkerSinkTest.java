@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,6 +88,7 @@ class MarkerSinkTest {
     /** At library level 1, the group state follows the sessions in their section. */
     @ParameterizedTest
     @CsvSource({"PLAIN, 1", "PLAIN, 4099", "DEFLATED, 1", "DEFLATED, 4099", "FILE_SET, 1", "FILE_SET, 4099"})
+    @Tag("long")
     void theGroupStateIsFoundBehindTheSessions(Form form, int chunkBytes) throws IOException {
         byte[] snapshot = snapshot(form, sessionsThenGroup(3, 1_000));
 
@@ -95,6 +97,7 @@ class MarkerSinkTest {
 
     @ParameterizedTest
     @EnumSource(Form.class)
+    @Tag("long")
     void eightMebibytesOfSessionsAreNotBuffered(Form form) throws IOException {
         byte[] snapshot = snapshot(form, sessionsThenGroup(80, 100_000));
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

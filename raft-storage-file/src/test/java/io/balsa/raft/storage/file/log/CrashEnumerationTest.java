@@ -192,6 +192,7 @@ class CrashEnumerationTest {
 
     @Test
     @DisplayName("loses no synced data or committed snapshot, if it is an I/O error")
+    @Tag("long")
     void everyOperationWithSnapshotsFails() {
         FaultyDisk intact = new FaultyDisk();
         new Workload(intact).runSnapshotScript();

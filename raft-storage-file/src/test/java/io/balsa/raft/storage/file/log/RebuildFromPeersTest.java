@@ -27,13 +27,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Rebuilds a database from its peers after its state has diverged, on real threads and files. */
 @Tag("long")
-@Timeout(30)
+@Timeout(60)
 final class RebuildFromPeersTest {
 
     @AutoClose
-    private final Nodes nodes = new Nodes("test")
-            .timingMillis(3000, 100)
-            .config(config -> config.transferOnClose(false).divergenceInterval(16));
+    private final Nodes nodes =
+            new Nodes("test").config(config -> config.transferOnClose(false).divergenceInterval(16));
 
     private final Map<Long, Counter> counters = new TreeMap<>();
 

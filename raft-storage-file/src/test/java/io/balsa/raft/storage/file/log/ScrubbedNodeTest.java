@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("ScrubbedNodeTest: A running node whose store becomes corrupt")
+@Tag("long")
 class ScrubbedNodeTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -37,7 +38,6 @@ class ScrubbedNodeTest {
 
     @AutoClose
     private final Nodes nodes = new Nodes("orders")
-            .timingMillis(50, 10)
             .config(config -> config.snapshots(SnapshotConfig.builder()
                     .everyEntries(0)
                     .everyBytes(0)
@@ -67,7 +67,6 @@ class ScrubbedNodeTest {
         }
     }
 
-    @Tag("long")
     @Test
     @DisplayName("finds a corrupt segment, takes a snapshot and compacts past it")
     void corruptSegment() throws IOException {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Creations that queue up on a running host. The factory of group 1 waits until a test has queued the later ones. */
-@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BatchedCreationTest {
 
     /** The other voters never run, so nothing but a creation syncs. */
@@ -43,7 +43,7 @@ class BatchedCreationTest {
             List.of(Member.of(1, "local:1"), Member.of(2, "local:2"), Member.of(3, "local:3"));
 
     @AutoClose
-    private final Nodes nodes = new Nodes("shop").timingMillis(200, 20);
+    private final Nodes nodes = new Nodes("shop");
 
     @TempDir
     private Path directory;

@@ -37,13 +37,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A running host on real files. */
 @Tag("long")
-@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SharedHostTest {
 
     private static final List<Member> SOLE_MEMBER = List.of(Member.of(1, "local:1"));
 
     @AutoClose
-    private final Nodes nodes = new Nodes("shop").timingMillis(200, 20);
+    private final Nodes nodes = new Nodes("shop");
 
     @TempDir
     private Path directory;

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Timeout(30)
+@Timeout(60)
 class FileSetNodeTest {
 
     @AutoClose
@@ -125,6 +125,7 @@ class FileSetNodeTest {
 
     @ParameterizedTest
     @CsvSource({"file,file", "file,memory", "memory,file"})
+    @Tag("long")
     void aNewNodeCatchesUpWhileSnapshotsContinue(String from, String to) throws Exception {
         Database original = new Database();
         Database copy = new Database();

@@ -31,6 +31,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -64,6 +65,7 @@ class SnapshotCorruptionTest {
 
     @Test
     @DisplayName("is refused if any byte of the snapshot that its log needs is flipped")
+    @Tag("long")
     void everyByteFlipped() {
         FaultyDisk intact = store(4, SMALL);
         assertThat(contentsOf(intact.copy()).state().base()).isEqualTo(NEWER);
@@ -81,6 +83,7 @@ class SnapshotCorruptionTest {
 
     @Test
     @DisplayName("is refused if the snapshot that its log needs is truncated at any length")
+    @Tag("long")
     void truncated() {
         FaultyDisk intact = store(4, SMALL);
         for (int size = 0; size < intact.bytes(NEWER_FILE).length; size++) {

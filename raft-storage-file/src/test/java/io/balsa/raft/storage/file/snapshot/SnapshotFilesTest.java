@@ -23,6 +23,7 @@ import io.balsa.raft.storage.file.fixture.Workload;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,6 +72,7 @@ class SnapshotFilesTest {
 
     @Test
     @DisplayName("are synced periodically, so that the final sync is short")
+    @Tag("long")
     void syncPeriodically() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);

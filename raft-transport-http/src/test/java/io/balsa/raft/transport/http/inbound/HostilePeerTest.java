@@ -13,7 +13,6 @@ import io.balsa.raft.transport.http.wire.FrameType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -34,13 +33,9 @@ class HostilePeerTest {
     private static final byte[] GOOD_FRAME =
             Frames.encoded(FrameType.ENTRIES, 1, ByteBuffer.allocate(4).putInt(0, 42));
 
-    /** Long enough that a briefly busy machine causes no silence timeout. */
-    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(1);
-
     private final CapturedLog log = CapturedLog.ofWarnings();
-    private final Server one =
-            Server.start(1, settings -> settings.silenceTimeout(SILENCE_TIMEOUT).connectTimeout(Duration.ofSeconds(2)));
-    private final Server two = Server.start(2, settings -> settings.silenceTimeout(SILENCE_TIMEOUT));
+    private final Server one = Server.start(1);
+    private final Server two = Server.start(2);
 
     @BeforeEach
     void connect() {

@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("FramePublisherTest: The body of a stream")
@@ -176,6 +177,7 @@ class FramePublisherTest {
 
     @Test
     @DisplayName("sends frames whole with TLS, wherever their parts end within a buffer")
+    @Tag("long")
     void sendsAnyPartsWithTls() throws IOException {
         FramePublisher encrypted = publisher(true);
         encrypted.subscribe(client);

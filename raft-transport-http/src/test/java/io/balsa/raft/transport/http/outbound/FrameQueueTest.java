@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("FrameQueueTest: A frame queue")
@@ -30,6 +31,7 @@ class FrameQueueTest {
     /** More than 4 GiB pass through the lane, so its byte offsets wrap around. */
     @Test
     @DisplayName("loses no frame, keeps each producer's order and stays within its capacity under concurrent use")
+    @Tag("long")
     void keepsOrderAndBound() throws Exception {
         FrameQueue queue = new FrameQueue(Map.of(Lane.ENTRIES, MAX_BYTES));
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);

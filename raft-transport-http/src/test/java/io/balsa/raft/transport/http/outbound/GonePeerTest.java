@@ -59,6 +59,7 @@ class GonePeerTest {
 
     @Test
     @DisplayName("a second time if it restarts and stops again")
+    @Tag("long")
     void isReportedAgainAfterARestart() {
         Server two = start(2);
         Server.connectAndExchangeFrames(one, two);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.fixtures.CapturedLog;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.http.Frames;
@@ -29,9 +30,6 @@ import org.junit.jupiter.api.Timeout;
 class LinkTest {
 
     private static final NodeId TWO = NodeId.of(2);
-
-    /** These tests count connections, and a busy machine can pause a thread for longer than the fixture's usual timeout. */
-    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(1);
 
     @AutoClose
     private final Server one = start(1);
@@ -111,8 +109,7 @@ class LinkTest {
             one.setPeers(two.member());
             awaitDelivery(one, two, 1);
 
-            await().during(SILENCE_TIMEOUT.multipliedBy(6))
-                    .atMost(Duration.ofSeconds(20))
+            await().during(Timeouts.ABOVE_PAUSES.multipliedBy(2))
                     .until(() -> one.link().connected() && one.link().connections() == 1);
 
             assertThat(one.recorder.unreachable()).isEmpty();
@@ -248,7 +245,7 @@ class LinkTest {
             connectAndDeliverTo(two);
 
             await().until(() -> one.link().roundTrip().isPresent());
-            assertThat(one.link().roundTrip().get()).isPositive().isLessThan(Duration.ofSeconds(1));
+            assertThat(one.link().roundTrip().get()).isPositive().isLessThan(Timeouts.ABOVE_PAUSES);
             assertThat(one.link().state()).isEqualTo(LinkStatus.State.CONNECTED);
             await().until(() -> one.link().queuedBytes() == 0);
 
@@ -290,7 +287,7 @@ class LinkTest {
     }
 
     private static Server start(long id, String address) {
-        return Server.start(id, address, settings -> settings.silenceTimeout(SILENCE_TIMEOUT));
+        return Server.start(id, address, settings -> settings);
     }
 
     private void connectAndDeliverTo(Server two) {

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +99,7 @@ class CredentialsTest {
 
     @Test
     @DisplayName("are refused if the key does not match the certificate")
+    @Tag("long")
     void needAMatchingKey() throws GeneralSecurityException, IOException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
         generator.initialize(2048);
@@ -112,6 +114,7 @@ class CredentialsTest {
 
     @Test
     @DisplayName("in PKCS #12 format must exist and need their password")
+    @Tag("long")
     void readsKeyStores() throws GeneralSecurityException, IOException {
         Path store = authority.keyStore(issued, "right");
 
@@ -158,6 +161,7 @@ class CredentialsTest {
 
     @Test
     @DisplayName("may hold a PKCS #1 key")
+    @Tag("long")
     void readsPkcs1() throws GeneralSecurityException, IOException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
         generator.initialize(1024);
@@ -187,6 +191,7 @@ class CredentialsTest {
     @ParameterizedTest
     @CsvSource({"Ed25519, 127.0.0.1", "EC, localhost.", "EC, HTTPS://LocalHost"})
     @DisplayName("connect nodes with any kind of key and spelling of the host")
+    @Tag("long")
     void connect(String algorithm, String host) throws GeneralSecurityException, IOException {
         KeyPair keys = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
         Tls tls = authority.tls(authority.issue("raft://test/2", Duration.ofDays(90), keys));
@@ -208,6 +213,7 @@ class CredentialsTest {
         "100, -1, certificate (CN=mid) expired on"
     })
     @DisplayName("are checked for expiry along the whole chain, whatever the order of its certificates")
+    @Tag("long")
     void watchesTheChain(int rootDays, int midDays, String warning) throws GeneralSecurityException, IOException {
         TestAuthority root = new TestAuthority("root", directory, Optional.empty(), Duration.ofDays(rootDays));
         TestAuthority mid = new TestAuthority("mid", directory, Optional.of(root), Duration.ofDays(midDays));
@@ -295,6 +301,7 @@ class CredentialsTest {
 
     @Test
     @DisplayName("have their trusted CAs logged by the transport")
+    @Tag("long")
     void logsTheAuthorities() throws GeneralSecurityException, IOException {
         Tls tls = Tls.pkcs12(authority.keyStore(issued, "right"), "right");
 

@@ -18,6 +18,7 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +78,7 @@ class MultiRecordEngineTest {
 
     @Test
     @DisplayName("loses no data when it updates its keys")
+    @Tag("long")
     void survivesKeyUpdates() throws SSLException {
         connect("127.0.0.1");
         ByteBuffer data = randomBytes(5 * BUFFER_BYTES);
@@ -108,6 +110,7 @@ class MultiRecordEngineTest {
 
     @Test
     @DisplayName("refuses a server whose certificate names another host")
+    @Tag("long")
     void verifiesTheHostName() {
         assertThatThrownBy(() -> connect("other.invalid"))
                 .isInstanceOf(SSLHandshakeException.class)

@@ -6,12 +6,14 @@ import io.balsa.raft.transport.http.TestAuthority;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RenewingCredentialsTest {
 
     @Test
+    @Tag("long")
     void keepsTheOldCertificateUntilItsReplacementIsComplete(@TempDir Path directory) throws Exception {
         TestAuthority authority = new TestAuthority("authority", directory);
         TestAuthority.Issued old = authority.issue(1);

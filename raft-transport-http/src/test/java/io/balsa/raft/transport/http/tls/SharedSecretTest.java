@@ -15,6 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +72,7 @@ class SharedSecretTest {
 
     @Test
     @DisplayName("rejects a peer without a secret")
+    @Tag("long")
     void rejectsAPeerWithoutASecret() throws IOException {
         try (Server two = server(2, Optional.empty())) {
             Server.connect(one, two);
@@ -85,6 +87,7 @@ class SharedSecretTest {
 
     @Test
     @DisplayName("also accepts the file's second secret, which allows rotation")
+    @Tag("long")
     void acceptsASecondSecret() throws IOException {
         try (Server two = server(2, Optional.of(OTHER + "\n" + SECRET));
                 Server three = server(3, Optional.of(SECRET + "\n" + OTHER))) {

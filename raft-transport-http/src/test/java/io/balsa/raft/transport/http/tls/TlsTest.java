@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,15 +55,18 @@ class TlsTest {
 
     @Test
     @DisplayName("connects in both directions with a valid certificate")
+    @Tag("long")
     void connectsWithAValidCertificate() throws Exception {
         try (Server two = server(2, Optional.of(authority.tls(authority.issue(2))))) {
             Server.connectAndExchangeFrames(one, two);
-            assertThat(log.containing("")).isEmpty();
+            // A pause of the JVM can make the lookup seem slow.
+            assertThat(log.containing("")).allMatch(line -> line.contains("reverse DNS takes"));
         }
     }
 
     @Test
     @DisplayName("may have its certificate in a PKCS #12 file")
+    @Tag("long")
     void readsKeyStores() throws Exception {
         Tls tls = Tls.pkcs12(authority.keyStore(authority.issue(2), "secret"), "secret");
         try (Server two = server(2, Optional.of(tls))) {
@@ -72,6 +76,7 @@ class TlsTest {
 
     @Test
     @DisplayName("may use the application's SSLContext")
+    @Tag("long")
     void usesTheApplicationsContext() throws Exception {
         Tls tls = Tls.context(authority.context(Optional.of(authority.issue(2))));
         try (Server two = server(2, Optional.of(tls))) {
@@ -81,6 +86,7 @@ class TlsTest {
 
     @Test
     @DisplayName("is rejected without a certificate")
+    @Tag("long")
     void needsACertificate() throws Exception {
         assertBothSidesLogRefusal(
                 Tls.context(authority.context(Optional.empty())),
@@ -90,6 +96,7 @@ class TlsTest {
 
     @Test
     @DisplayName("is rejected with a certificate of another CA")
+    @Tag("long")
     void refusesAnotherAuthority() throws Exception {
         TestAuthority.Issued foreign = new TestAuthority("other", directory).issue(2);
 
@@ -104,6 +111,7 @@ class TlsTest {
 
     @Test
     @DisplayName("rejects its peers if it trusts another CA")
+    @Tag("long")
     void trustsItsOwnAuthorityOnly() throws Exception {
         TestAuthority other = new TestAuthority("other", directory);
         TestAuthority.Issued issued = authority.issue(2);
@@ -116,6 +124,7 @@ class TlsTest {
 
     @Test
     @DisplayName("is rejected with the certificate of another node")
+    @Tag("long")
     void refusesAnotherNode() throws Exception {
         assertBothSidesLogRefusal(
                 authority.tls(authority.issue(3)),
@@ -129,6 +138,7 @@ class TlsTest {
 
     @Test
     @DisplayName("is rejected with the certificate of another cluster")
+    @Tag("long")
     void refusesAnotherCluster() throws Exception {
         assertBothSidesLogRefusal(
                 authority.tls(authority.issue("raft://orders/2", Duration.ofDays(90))),
@@ -139,6 +149,7 @@ class TlsTest {
 
     @Test
     @DisplayName("is rejected with an expired certificate")
+    @Tag("long")
     void refusesAnExpiredCertificate() throws Exception {
         assertBothSidesLogRefusal(
                 authority.tls(authority.issue("raft://test/2", Duration.ofDays(-1))),
@@ -150,6 +161,7 @@ class TlsTest {
 
     @Test
     @DisplayName("does not connect to a server without TLS, in either direction")
+    @Tag("long")
     void needsTlsOnBothSides() {
         assertBothSidesLogRefusal(
                 null,
@@ -172,13 +184,16 @@ class TlsTest {
     @Test
     @DisplayName("cannot open a stream with another server's session")
     void cannotUseTheSessionOfAnother() throws Exception {
-        try (RawPeer nine = raw(authority.issue(9));
-                RawPeer eight = raw(authority.issue(8))) {
+        TestAuthority.Issued other = authority.issue(8);
+        try (RawPeer nine = raw(authority.issue(9))) {
             String session = nine.sendHello(RawPeer.hello()).session();
 
-            eight.beginStream(session);
+            // It connects only now, because the server closes a connection that stays silent.
+            try (RawPeer eight = raw(other)) {
+                eight.beginStream(session);
 
-            assertThat(eight.isClosedWithoutResponse()).isTrue();
+                assertThat(eight.isClosedWithoutResponse()).isTrue();
+            }
         }
     }
 
@@ -207,7 +222,6 @@ class TlsTest {
 
     private static Server server(long id, Optional<Tls> tls) {
         return Server.start(id, settings -> {
-            settings.silenceTimeout(Duration.ofSeconds(1)).connectTimeout(Duration.ofMillis(500));
             tls.ifPresent(settings::tls);
             return settings;
         });

@@ -80,6 +80,7 @@ final class BootstrapTest {
     }
 
     @Test
+    @Tag("long")
     void aFollowerWithOnlyTheFirstEntryDoesNotCountAWipedVoter() {
         startEmpty(1, 2, 3);
         int leader = cluster.awaitLeader(1, 2, 3).store().id();

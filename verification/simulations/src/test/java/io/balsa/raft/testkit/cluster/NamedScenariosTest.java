@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("NamedScenariosTest: Three simulated servers with active clients")
+@Tag("long")
 class NamedScenariosTest {
 
     private static final long SECOND = 1_000_000_000L;
@@ -81,7 +82,6 @@ class NamedScenariosTest {
         assertThat(run.coverage().of(Counter.OPERATIONS_OK)).isGreaterThan(500);
     }
 
-    @Tag("long")
     @Test
     @DisplayName("transfer: the target leads in the next term, and the request returns its id")
     void transfer() {
@@ -104,7 +104,6 @@ class NamedScenariosTest {
         assertThat(run.coverage().of(Counter.TRANSFERS)).isEqualTo(1);
     }
 
-    @Tag("long")
     @Test
     @DisplayName("priority: when the leader dies, the follower with the higher priority is elected")
     void priority() {
@@ -122,7 +121,6 @@ class NamedScenariosTest {
         assertRunPasses();
     }
 
-    @Tag("long")
     @Test
     @DisplayName("stalled disk: the leader steps down although it sends heartbeats, and the others keep committing")
     void stalledDisk() {
@@ -142,7 +140,6 @@ class NamedScenariosTest {
         assertRunPasses();
     }
 
-    @Tag("long")
     @Test
     @DisplayName("suspected peer: a partitioned follower is reported as silent until it returns, and the leader stays")
     void suspectedPeer() {

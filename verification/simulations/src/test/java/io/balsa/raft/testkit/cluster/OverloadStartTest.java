@@ -9,9 +9,11 @@ import io.balsa.raft.testkit.load.Overload;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("OverloadStartTest: The check of an overloaded group")
+@Tag("long")
 final class OverloadStartTest {
 
     @Test

@@ -8,8 +8,10 @@ import io.balsa.raft.testkit.oracle.Violation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 final class SlowRestoreScenarioTest {
 
     private static final int SEEDS = Integer.getInteger("lifecycle.seeds", 5);

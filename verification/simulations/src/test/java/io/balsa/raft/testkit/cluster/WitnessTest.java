@@ -30,6 +30,7 @@ class WitnessTest {
 
     @Test
     @DisplayName("passes a seed, in which the witness drops its log")
+    @Tag("long")
     void passesASeed() {
         SweepResult result = sweep(4, 1);
 
@@ -39,6 +40,7 @@ class WitnessTest {
 
     @Test
     @DisplayName("keeps every command through the scripted failures")
+    @Tag("long")
     void passesTheScenario() {
         Coverage coverage = new Coverage();
 
@@ -144,6 +146,7 @@ class WitnessTest {
 
     @Test
     @DisplayName("may send a vote that it granted just before it learned of its lost disk")
+    @Tag("long")
     void aVoteMayWaitForTheSyncThatBeginsARepair() {
         assertThat(run(920_900_001_754L).violation()).isEmpty();
     }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hosts that create a stream of groups leave each first election to one of them (ADR 289), even if replies are late (ADR 296). */
@@ -27,6 +28,7 @@ final class ManyNewGroupsTest {
     private final List<RaftNode> replicas = new ArrayList<>();
 
     @Test
+    @Tag("long")
     void fewGroupsTakeASecondElectionTurn() {
         hosts.forEach(host -> host.allowElections(256));
         cluster.hosts.forEach(SimulatedHost::start);

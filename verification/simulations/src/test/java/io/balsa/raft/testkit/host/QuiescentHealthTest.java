@@ -7,10 +7,12 @@ import io.balsa.raft.MemberStatus;
 import io.balsa.raft.testkit.plan.Plan;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A quiescent replica runs no more cycles, so what it reports must be current when it falls asleep. */
+@Tag("long")
 final class QuiescentHealthTest {
 
     @ParameterizedTest

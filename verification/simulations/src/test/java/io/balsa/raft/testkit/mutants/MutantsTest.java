@@ -59,6 +59,7 @@ class MutantsTest {
 
     @Test
     @DisplayName("can still apply every mutant's patch")
+    @Tag("long")
     void canBePlanted() throws IOException {
         Sources sources = new Sources(MutantRunner.ROOT);
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("ShrinkerTest: Shrinking")
+@Tag("long")
 class ShrinkerTest {
 
     private static final long SEED = 3;
@@ -32,7 +33,6 @@ class ShrinkerTest {
         return new Shrinker(plan -> new MiscountingWorkload(), runs, () -> false, progress::add);
     }
 
-    @Tag("long")
     @Test
     @DisplayName("minimizes a failing run, which still fails for the same reason")
     void minimizes() {

@@ -125,6 +125,7 @@ class SweepTest {
 
     @Test
     @DisplayName("detects a seed whose run is not deterministic")
+    @Tag("long")
     void detectsNondeterminism() {
         AtomicLong nextSeed = new AtomicLong();
 
@@ -155,6 +156,7 @@ class SweepTest {
 
     @Test
     @DisplayName("does not pass if its coverage is too low, even without violations")
+    @Tag("long")
     void reportsLowCoverage() {
         RunResult repeatedRun = new LibraryRun(1).run();
 
