@@ -24,6 +24,7 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.test.skip>true</maven.test.skip>
   </properties>
 
   <dependencies>
@@ -210,6 +211,18 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Like the root POM's profile of this name. Without it, the tests of the benchmarks are not even compiled. -->
+      <id>verification</id>
+      <activation>
+        <property>
+          <name>test.tags</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>false</maven.test.skip>
+      </properties>
+    </profile>
     <profile>
       <id>lint</id>
       <build>

@@ -13,7 +13,7 @@
   <description>balsa.jar, the operator tool for any Balsa service</description>
 
   <properties>
-    <test.jvms>3</test.jvms>
+    <test.jvms>2</test.jvms>
     <executable.name>balsa</executable.name>
     <executable.main>io.balsa.raft.cli.BalsaMain</executable.main>
     <bundled.libraries>hdrhistogram/ jackson/ latencyutils/ logback/ micrometer/ picocli/ prometheus/ protobuf/ slf4j/</bundled.libraries>

@@ -13,7 +13,7 @@
   <description>The Raft consensus core, its runtime, API and SPI</description>
 
   <properties>
-    <test.jvms>4</test.jvms>
+    <test.jvms>2</test.jvms>
   </properties>
 
   <dependencies>

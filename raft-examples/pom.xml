@@ -13,7 +13,7 @@
   <description>Example programs, among them kvstore.jar</description>
 
   <properties>
-    <test.jvms>3</test.jvms>
+    <test.jvms>2</test.jvms>
     <executable.name>kvstore</executable.name>
     <executable.main>io.balsa.raft.examples.kvstore.KvStoreMain</executable.main>
     <bundled.libraries>hdrhistogram/ jackson/ latencyutils/ logback/ micrometer/ netty/ picocli/ prometheus/ protobuf/ slf4j/</bundled.libraries>

@@ -13,7 +13,7 @@
   <description>Client, endpoint and admin API for any Balsa service</description>
 
   <properties>
-    <test.jvms>4</test.jvms>
+    <test.jvms>2</test.jvms>
     <jetty.version>12.1.16</jetty.version>
   </properties>
 

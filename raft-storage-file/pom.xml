@@ -13,10 +13,6 @@
   <description>Durable log and hard state in plain files</description>
 
 
-  <properties>
-    <test.jvms>2</test.jvms>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>

@@ -14,7 +14,7 @@
 
 
   <properties>
-    <test.jvms>4</test.jvms>
+    <test.jvms>2</test.jvms>
   </properties>
 
   <dependencies>

@@ -14,7 +14,6 @@
   <description>Leases, keys, watches, locks and elections</description>
 
   <properties>
-    <test.jvms>2</test.jvms>
     <!-- As in raft-testkit: less inlining shortens the JIT warm-up of the simulation.
          The heap holds three replicas of 100,000 leases without a full collection, which can take an election timeout. -->
     <test.jvm.flags>-XX:+UseSerialGC -Xms1g -Xmn128m -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</test.jvm.flags>

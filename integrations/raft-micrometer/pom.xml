@@ -13,10 +13,6 @@
   <name>Balsa Micrometer binder</name>
   <description>Publishes Balsa metrics to a Micrometer registry</description>
 
-  <properties>
-    <test.jvms>2</test.jvms>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>

@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that some script runs every test. {@code .ci/run} runs all that Maven finds, except those tagged {@code soak}. Of those, the part
  * {@code exhaustive} of {@code scripts/soak} runs all but a list of classes, which other parts must name.
  */
+@Tag("long")
 class TiersTest {
 
     private static final Pattern TEST = Pattern.compile("\n +@(\\w*Test|TestFactory|TestTemplate)\\b");
@@ -94,7 +96,7 @@ class TiersTest {
         String script = soak.replace("$enumerations", String.join(",", words("\nenumerations\\+?=(\\S+)", soak)));
         List<String> leftOut = words("(?:units|processes)\\+?=(\\S+)", part("exhaustive", script));
         List<String> optionalModules =
-                words("<module>([^<]+)", SourceFile.pomOf(".").split("<profiles>", 2)[1]);
+                words("<module>([^<]+)", SourceFile.pomOf(".").split("<id>peers</id>", 2)[1]);
         List<String> parts = words("\n(?:computing|real_time)=\\((.*)\\)", script);
         assertThat(parts).contains("exhaustive");
         return CLASSES.stream()
