@@ -56,7 +56,7 @@ class BalsaMainTest {
     void namesItsRelease() {
         for (List<String> line : List.of(List.of("--version"), List.of("status", "-V"), List.of("key", "list", "-V"))) {
             assertThat(InProcess.run(BalsaMain.commandLine(), line).succeeded().out())
-                    .matches("balsa \\S+ \\(release [1-9]\\d*\\)\\R");
+                    .matches("balsa 0\\.([1-9]\\d*)\\.0 \\(release \\1\\)\\R");
         }
     }
 

@@ -7,10 +7,10 @@ import java.net.URLConnection;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * The check that all Balsa libraries of an application have one version. The libraries share internal packages, so a mix
@@ -18,8 +18,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A library's version is the Maven metadata in the jar from which its classes load. A shadowed copy therefore does not
  * count. Neither does a library without metadata, as in a class directory or in a merged jar that dropped the metadata.
- *
- * <p>Several {@linkplain Release releases} have the same version. Such a mix has always started, and may work, so it is only logged.
  *
  * <p>Other versions of raft-remote call this class, so it must keep its name and package.
  */
@@ -67,19 +65,14 @@ public final class LibraryVersions {
 
     static void requireSameIn(ClassLoader loader) {
         Set<String> versions = new HashSet<>();
-        Set<Integer> releases = new HashSet<>();
         List<String> found = new ArrayList<>();
         for (Library library : LIBRARIES) {
             URL classFile = loader.getResource(library.classFile());
-            String version =
-                    property(library, classFile, "maven/io.balsa/" + library.artifact() + "/pom.properties", "version");
+            String version = version(library, classFile, "maven/io.balsa/" + library.artifact() + "/pom.properties");
             if (version != null) {
-                int release = releaseOf(library, classFile);
                 versions.add(version);
-                releases.add(release);
                 String location = String.valueOf(classFile).replace("!/" + library.classFile(), "");
-                found.add(library.artifact() + " " + version + " (" + location + ") of release "
-                        + (release == 0 ? "6 or earlier" : release));
+                found.add(library.artifact() + " " + version + " (" + location + ")");
             }
         }
         if (versions.size() > 1) {
@@ -87,33 +80,18 @@ public final class LibraryVersions {
                     "The Balsa libraries have different versions: " + String.join(", ", found)
                             + ". They share internal packages, so give them all one version: import io.balsa:raft-bom in your build.");
         }
-        if (releases.size() > 1) {
-            LoggerFactory.getLogger(LibraryVersions.class)
-                    .error(
-                            "The Balsa libraries have different versions: {}. They share internal packages, so any call may fail."
-                                    + " Install all of them from one release, and rebuild the application.",
-                            String.join(", ", found));
-        }
     }
 
-    static int releaseOfCore() {
-        Library core = LIBRARIES.get(0);
-        return releaseOf(core, LibraryVersions.class.getResource("/" + core.classFile()));
+    /** Reads a file of Balsa's own, because class directories and many merged jars have no Maven metadata. */
+    static Optional<String> versionOfCore() {
+        Library core = LIBRARIES.getFirst();
+        URL classFile = LibraryVersions.class.getResource("/" + core.classFile());
+        return Optional.ofNullable(version(core, classFile, "balsa/" + core.artifact() + "/release.properties"));
     }
 
-    /** Returns 0 if the library names no release. */
-    private static int releaseOf(Library library, @Nullable URL classFile) {
-        String release = property(library, classFile, "balsa/" + library.artifact() + "/release.properties", "release");
-        try {
-            return release == null ? 0 : Integer.parseInt(release);
-        } catch (NumberFormatException e) {
-            return 0; // an IDE has copied the file without filling it in
-        }
-    }
-
-    /** Reads a file below {@code META-INF} of the jar or directory that holds the class file. */
+    /** Reads the version from a file below {@code META-INF} of the jar or directory that holds the class file. */
     @SuppressWarnings("deprecation") // a URL made from a URI would lose the class loader's own handler
-    private static @Nullable String property(Library library, @Nullable URL classFile, String file, String key) {
+    private static @Nullable String version(Library library, @Nullable URL classFile, String file) {
         if (classFile == null) {
             return null;
         }
@@ -126,7 +104,7 @@ public final class LibraryVersions {
             try (InputStream in = connection.getInputStream()) {
                 Properties properties = new Properties();
                 properties.load(in);
-                return properties.getProperty(key);
+                return properties.getProperty("version");
             }
         } catch (IOException | RuntimeException e) {
             return null; // no metadata, or a loader whose URLs cannot address it

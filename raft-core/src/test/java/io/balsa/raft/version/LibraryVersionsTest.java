@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.version.LibraryVersions.Library;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,8 +20,6 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 @DisplayName("LibraryVersionsTest: The check of the libraries' versions")
 final class LibraryVersionsTest {
@@ -38,14 +33,15 @@ final class LibraryVersionsTest {
     @Test
     @DisplayName("refuses a mix, and names each jar, each version and the remedy")
     void refusesAMix() throws IOException {
-        Path core = jar("core.jar", Map.of(CORE, "1.0.0"));
-        Path storage = jar("storage.jar", Map.of(STORAGE, "1.1.0"));
+        Path core = jar("core.jar", Map.of(CORE, "0.10.0"));
+        Path storage = jar("storage.jar", Map.of(STORAGE, "0.1.0-SNAPSHOT"));
 
         assertThatIllegalStateException()
                 .isThrownBy(() -> check(core, storage))
                 .withMessageContainingAll(
-                        "raft-core 1.0.0 (jar:" + core.toUri().toURL() + ")",
-                        "raft-storage-file 1.1.0 (jar:" + storage.toUri().toURL() + ")",
+                        "The Balsa libraries have different versions",
+                        "raft-core 0.10.0 (jar:" + core.toUri().toURL() + ")",
+                        "raft-storage-file 0.1.0-SNAPSHOT (jar:" + storage.toUri().toURL() + ")",
                         "io.balsa:raft-bom");
     }
 
@@ -79,48 +75,6 @@ final class LibraryVersionsTest {
         assertThatNoException().isThrownBy(() -> check(classes, core, storage));
     }
 
-    @ParameterizedTest
-    @CsvSource({"8, release 8", "'', release 6 or earlier", "${balsa.release}, release 6 or earlier"})
-    @DisplayName("logs a mix of releases under one version, and accepts it")
-    void logsAMixOfReleases(String release, String name) throws IOException {
-        Path core = jarOfRelease(CORE, "7");
-        Path storage = jarOfRelease(STORAGE, release);
-
-        try (CapturedLog log = CapturedLog.ofWarnings()) {
-            check(core, storage);
-
-            assertThat(log.containing("libraries have different versions"))
-                    .singleElement()
-                    .asString()
-                    .contains("raft-core.jar) of release 7", "raft-storage-file.jar) of " + name);
-        }
-    }
-
-    @Test
-    @DisplayName("logs nothing for one release, even if it shadows another")
-    void isSilentForOneRelease() throws IOException {
-        Path shadowed = jar("shadowed.jar", Map.of(CORE, "1.0.0", STORAGE, "1.0.0"));
-
-        try (CapturedLog log = CapturedLog.ofWarnings()) {
-            check(jarOfRelease(CORE, "7"), jarOfRelease(STORAGE, "7"), shadowed);
-
-            assertThat(log.containing("libraries")).isEmpty();
-        }
-    }
-
-    @Test
-    @DisplayName("numbers this build after the baseline, as the changelog does")
-    void followsTheLastRelease() throws IOException {
-        String baseline = Files.readString(Path.of("../.ci/baseline")).substring(0, 8);
-
-        assertThat(Path.of("../docs/operating/upgrades.md"))
-                .content(UTF_8)
-                .contains("| %d | `%s` |".formatted(Release.number() - 1, baseline));
-        assertThat(Files.readAllLines(Path.of("../CHANGELOG.md")))
-                .filteredOn(line -> line.startsWith("## Release "))
-                .startsWith("## Release " + Release.number());
-    }
-
     @Test
     @DisplayName("knows a class of raft-cli and of each library in the BOM")
     void knowsEveryLibrary() throws IOException {
@@ -140,17 +94,6 @@ final class LibraryVersionsTest {
     private static boolean hasSource(Path parent, Library library) {
         String source = library.classFile().replace(".class", ".java");
         return Files.exists(parent.resolve(library.artifact() + "/src/main/java/" + source));
-    }
-
-    private Path jarOfRelease(Library library, String release) throws IOException {
-        Path jar = jar(library.artifact() + ".jar", Map.of(library, "1.0.0"));
-        if (!release.isEmpty()) {
-            try (FileSystem files = FileSystems.newFileSystem(jar)) {
-                Path folder = Files.createDirectories(files.getPath("META-INF/balsa", library.artifact()));
-                Files.writeString(folder.resolve("release.properties"), "release=" + release);
-            }
-        }
-        return jar;
     }
 
     private Path jar(String name, Map<Library, String> versions) throws IOException {

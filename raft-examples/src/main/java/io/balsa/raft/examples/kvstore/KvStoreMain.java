@@ -97,8 +97,9 @@ public final class KvStoreMain extends MainCommand {
                     build.load(in);
                 }
             }
-            String release = build.getProperty("release", "unknown");
-            return new String[] {"kvstore, part of Balsa 0.1.0 (release " + release + ")"};
+            String version = build.getProperty("version", "unknown");
+            String release = version.replaceFirst("^0\\.(\\d+)\\..+", "$1");
+            return new String[] {"kvstore, part of Balsa " + version + " (release " + release + ")"};
         }
     }
 }
