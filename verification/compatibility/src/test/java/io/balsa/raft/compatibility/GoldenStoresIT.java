@@ -31,7 +31,7 @@ class GoldenStoresIT {
         GoldenStores golden = GoldenStores.of(release);
         if (Boolean.getBoolean("stores.record") && !Files.exists(golden.directory())) {
             record(release, golden);
-            Recording.record(Build.baselineTree(), golden.directory(), directory);
+            Recording.record(Build.baselineTree(), release.classPath(), golden.directory(), directory);
         }
         assertThat(golden.archive()).as("written by '.ci/compatibility record'").exists();
 

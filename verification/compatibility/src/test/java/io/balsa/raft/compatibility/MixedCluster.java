@@ -42,7 +42,6 @@ final class MixedCluster implements AutoCloseable {
     private final List<Integer> groups = new ArrayList<>();
     private final AdminClient admin;
     private final RaftClient client;
-    private List<String> tolerated = List.of();
 
     MixedCluster(Server.Kind kind, int size, Path directory) throws IOException {
         this(kind, Server.class, size, directory);
@@ -95,8 +94,7 @@ final class MixedCluster implements AutoCloseable {
             endpoints.forEach(endpoint -> admin.host(endpoint).create(group, members()));
         }
         useGroup(group);
-        // A new group activates its level by itself. Databases take no snapshots until then.
-        eventually(() -> assertThat(libraryLevel(group)).isGreaterThan(1));
+        eventually(() -> assertThat(libraryLevel(group)).isGreaterThan(1)); // it has its first entry
     }
 
     /** Includes an existing group in the checks. */
@@ -209,15 +207,10 @@ final class MixedCluster implements AutoCloseable {
                 eventually(() -> {
                     JsonNode health = admin.group(group).health(endpoint(server));
                     assertThat(health.path("appliedIndex").asLong()).isGreaterThanOrEqualTo(committed);
-                    assertThat(tolerated).as("%s", health).containsAll(kindsOfProblems(health));
+                    assertThat(kindsOfProblems(health)).as("%s", health).isEmpty();
                 });
             }
         }
-    }
-
-    /** Sets the kinds of health problems that {@link #lead} accepts. */
-    void tolerate(String... kinds) {
-        tolerated = List.of(kinds);
     }
 
     List<String> problems(int id, int group) {

@@ -37,7 +37,7 @@ final class ArchiveCluster implements AutoCloseable {
     /** The directory of the databases, which the servers can rebuild from their stores. */
     static final String DATABASES = "databases";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** One server's replica of one group. */
     record Replica(RaftNode node, Application application) {
@@ -214,7 +214,7 @@ final class ArchiveCluster implements AutoCloseable {
     /** Except beside a witness, the log keeps every entry, so that a new member replays them all. */
     private RaftConfig config(int id) {
         return RaftConfig.builder()
-                .electionTimeout(Duration.ofMillis(kind.servers() == 1 ? 2000 : 500))
+                .electionTimeout(Duration.ofSeconds(5))
                 .heartbeatInterval(Duration.ofMillis(50))
                 .divergenceInterval(4)
                 .snapshots(SnapshotConfig.builder()

@@ -26,7 +26,10 @@ enum ArchiveKind {
     BACKUP(1, 3),
     FAILURES(1, 3),
     /** A node that was restored before its first command, so that its log holds every request for a token. */
-    RESTORED_NODE(1, 0);
+    RESTORED_NODE(1, 0),
+    UNUSUAL_PROGRAMS(1, 2),
+    /** Two voters that have bootstrapped without the third, whose store is empty. Only releases up to 8 do that. */
+    MISSED_BOOTSTRAP(3, 0);
 
     private final int servers;
     private final int hostedGroups;
@@ -70,12 +73,13 @@ enum ArchiveKind {
     Application application(int group, Path database) {
         return switch (this) {
             case KVSTORE, KVSTORE_EXPORT -> new Kvstore();
-            case MEMORY_NODE, ENCRYPTED_NODE, WITNESS -> new JsonValues();
+            case MEMORY_NODE, ENCRYPTED_NODE, WITNESS, MISSED_BOOTSTRAP -> new JsonValues();
             case SQLITE_NODE -> new SqlScripts(database);
             case ROCKSDB_NODE -> new RocksValues(database, RocksValues.Option.PREFIX_FILTER);
             case LARGE_RESULTS -> new LargeResults();
             case STORED_KEYS -> new StoredKeys();
             case RESTORED_NODE -> new Leases();
+            case UNUSUAL_PROGRAMS -> group == 0 ? new ObjectGraph() : new PlainCoordination();
             case HOST ->
                 switch (group) {
                     case 0 -> new JsonValues();

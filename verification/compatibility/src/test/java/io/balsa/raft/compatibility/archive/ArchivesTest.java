@@ -3,6 +3,7 @@ package io.balsa.raft.compatibility.archive;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -36,11 +37,11 @@ class ArchivesTest {
         return Archive.all().stream().filter(ArchivesTest::isRepeated).toList();
     }
 
-    /** At level 7, only these two kinds add to what release 8's archives show: tokens after a restore, and undone writes in the hashes. */
+    /** Of release 9's archives, only these kinds add to what release 8's show. The failures have undone writes in their hashes. */
     private static boolean isRepeated(Archive archive) {
-        return archive.release().endsWith("02dc4cd3")
-                && archive.kind() != ArchiveKind.RESTORED_NODE
-                && archive.kind() != ArchiveKind.FAILURES;
+        return archive.release().endsWith("81176086")
+                && !Set.of(ArchiveKind.RESTORED_NODE, ArchiveKind.FAILURES, ArchiveKind.UNUSUAL_PROGRAMS)
+                        .contains(archive.kind());
     }
 
     @ParameterizedTest(name = "{0}")

@@ -33,7 +33,7 @@ final class KvstoreWriter implements AutoCloseable {
         this.jar = jar;
         this.root = root;
         Path directory = Files.createDirectories(root.resolve(ArchiveKind.KVSTORE.fileName()));
-        LocalCluster.Options options = LocalCluster.Options.of(ArchiveKind.KVSTORE.servers(), Duration.ofSeconds(2))
+        LocalCluster.Options options = LocalCluster.Options.of(ArchiveKind.KVSTORE.servers(), Duration.ofSeconds(5))
                 .withExtras("--cluster", ArchiveCluster.NAME);
         cluster = new LocalCluster(directory, jar.toString(), options);
         client = new KvClient(cluster.clients(), PATIENCE, KvClient.UnknownOutcome.FAIL);

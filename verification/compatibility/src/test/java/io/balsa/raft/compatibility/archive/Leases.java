@@ -20,22 +20,22 @@ import java.util.Optional;
 final class Leases implements Application, TimedStateMachine {
 
     private static final int GRANT = 1;
-    private static final int PUT = 4;
-    private static final int DELETE = 5;
+    static final int PUT = 4;
+    static final int DELETE = 5;
     private static final int ACQUIRE = 6;
     private static final int RELEASE = 7;
     private static final int END_RENEWALS = 8;
     private static final int GET = 65;
-    private static final int SCAN = 66;
+    static final int SCAN = 66;
     private static final int HOLDER_OF = 67;
     private static final int REQUEST_STATUS = 68;
 
-    private static final long NO_LEASE = 0;
+    static final long NO_LEASE = 0;
     private static final long HOLDER = 1;
     private static final long WAITER = 2;
     private static final long REVOKED = 3;
     private static final long BRIEF = 4;
-    private static final long ANY_REVISION = -1;
+    static final long ANY_REVISION = -1;
     private static final long REQUEST = 1;
     private static final long LONG_MILLIS = Duration.ofDays(1).toMillis();
     private static final long BRIEF_MILLIS = 500;
@@ -89,7 +89,7 @@ final class Leases implements Application, TimedStateMachine {
     }
 
     /** Version 1 of the service's format. A field is a {@code Long} or a {@code String}. */
-    private static byte[] message(int type, Object... fields) {
+    static byte[] message(int type, Object... fields) {
         ByteBuffer out = ByteBuffer.allocate(256).put((byte) 1).put((byte) type);
         for (Object field : fields) {
             if (field instanceof Long number) {

@@ -26,7 +26,7 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.RocksDBException;
 
 /**
- * The next version of {@link Counters}, which uses log time and therefore needs the third release. Alarm n is due at n times
+ * The next version of {@link Counters}, which uses log time. Alarm n is due at n times
  * {@link #INTERVAL_MILLIS}. Alarms are set through an ordinary counter, so one can be pending while older servers still run.
  */
 public final class Alarms implements Counters.Version {

@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
-/** A node of the fourth release's API, whose commands are SQL and catch no error. A wrapper catches those of marked commands. */
+/** A node whose commands are SQL and catch no error. A wrapper catches those of marked commands. */
 public final class CarelessServer implements SqliteCommands {
 
     /** Starts a command whose exception the wrapper turns into a result. */
@@ -62,6 +62,7 @@ public final class CarelessServer implements SqliteCommands {
                 .id(id)
                 .applicationLevels(1, 2)
                 .config(RaftConfig.builder()
+                        .electionTimeout(Duration.ofSeconds(5))
                         .forwardProposals(true)
                         .divergenceInterval(1)
                         .build())

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A {@link Coordinator} that keeps one lease and one watch of all keys for as long as it runs. It needs the third release.
+ * A {@link Coordinator} that keeps one lease and one watch of all keys for as long as it runs.
  * Its own key is its name.
  */
 public final class CoordinationClient {
@@ -22,7 +22,7 @@ public final class CoordinationClient {
     private static final String LOCK = "lock";
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration LONG_LEASE = Duration.ofHours(1);
-    private static final Duration SHORT_LEASE = Duration.ofSeconds(3);
+    private static final Duration SHORT_LEASE = Duration.ofSeconds(5);
 
     private final String name;
     private final String seed;

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** A node that runs the coordination service in place of the counters in memory. It needs the third release. */
+/** A node that runs the coordination service in place of the counters in memory. */
 public final class CoordinationServer implements Counters.Version {
 
     private CoordinationServer() {}

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/** {@link Counters} with two commands that throw. It needs the fifth release. */
+/** {@link Counters} with two commands that throw. */
 public final class FailingCounters implements Counters.Version {
 
     /** The command that stops the node. */

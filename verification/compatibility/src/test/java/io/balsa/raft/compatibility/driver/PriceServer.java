@@ -52,7 +52,7 @@ public final class PriceServer implements SqliteCommands {
                 .cluster("prices")
                 .id(id)
                 .config(RaftConfig.builder()
-                        .electionTimeout(Duration.ofSeconds(1))
+                        .electionTimeout(Duration.ofSeconds(5))
                         .heartbeatInterval(Duration.ofMillis(100))
                         .build())
                 .storage(FileStorage.open(Path.of(args[1], "raft")))

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 
-/** A self-managed node of {@link Counters}, which needs the third release. The first three peers are the initial members. */
+/** A self-managed node of {@link Counters}. The first three peers are the initial members. */
 public final class SelfManagedServer implements Counters.Version {
 
     private static final int VOTERS = 3;

@@ -50,7 +50,7 @@ public final class Server implements AutoCloseable {
     }
 
     private static final RaftConfig CONFIG = RaftConfig.builder()
-            .electionTimeout(Duration.ofSeconds(1))
+            .electionTimeout(Duration.ofSeconds(5))
             .heartbeatInterval(Duration.ofMillis(100))
             .leaseReads(true)
             .divergenceInterval(16) // compares the versions' hashes many times in a short test

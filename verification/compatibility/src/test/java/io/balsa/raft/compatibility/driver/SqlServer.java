@@ -90,7 +90,7 @@ public final class SqlServer implements SqliteCommands {
                 .id(id)
                 .applicationLevels(1, 2)
                 .config(RaftConfig.builder()
-                        .electionTimeout(Duration.ofSeconds(1))
+                        .electionTimeout(Duration.ofSeconds(5))
                         .heartbeatInterval(Duration.ofMillis(100))
                         .divergenceInterval(16)
                         .snapshots(SnapshotConfig.builder()

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A client that watches one of the {@link Counters}. It needs the third release. */
+/** A client that watches one of the {@link Counters}. */
 public final class Watcher {
 
     private final RemoteGroup group;

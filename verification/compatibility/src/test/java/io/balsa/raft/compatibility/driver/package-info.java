@@ -1,5 +1,2 @@
-/**
- * Programs that run on the jars of this build or of a released one. They may use only what the second release exported,
- * unless their comment names a later release.
- */
+/** Programs that run on the jars of this build or of the latest release. They may use only the API that both have. */
 package io.balsa.raft.compatibility.driver;

@@ -10,9 +10,11 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.compatibility.archive.Zips;
 import io.balsa.raft.compatibility.driver.Client;
 import io.balsa.raft.compatibility.driver.CoordinationServer;
 import io.balsa.raft.compatibility.driver.FailingCounters;
+import io.balsa.raft.compatibility.driver.SampleStores;
 import io.balsa.raft.compatibility.driver.Server;
 import io.balsa.raft.coordination.Coordinator;
 import io.balsa.raft.coordination.Lease;
@@ -52,6 +54,7 @@ final class Deployment {
      * {@code waiting} cannot form one. Each {@code explicit} server awaits its own bootstrap, and the {@code window} servers
      * were bootstrapped without their third voter. {@code coordination} is a host whose {@code $lease} has a key and a lock.
      * {@code poisoned} is a host whose group 0 has stopped at a command. Nothing listens at {@code absent}.
+     * {@code $tables} is a store with tables, and {@code $archive} is an archive that {@code balsa archive} wrote.
      */
     private static final List<String> SERVERS = List.of(
             "kv1",
@@ -73,6 +76,7 @@ final class Deployment {
             "poisoned",
             "absent");
 
+    private static final Path ARCHIVE = Path.of("../../raft-cli/src/test/resources/io/balsa/raft/cli/archive/layout-1");
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)");
 
     private final Map<String, String> variables = new HashMap<>();
@@ -92,6 +96,9 @@ final class Deployment {
         }
         variables.put("kv2_alias", "http://localhost:" + uri("kv2_peer").getPort());
         Files.writeString(directory.resolve("batch"), "{\"commands\": [{\"op\": \"increment\", \"key\": \"n\"}]}");
+        Zips.unpack(Path.of("src/test/golden/9b2e6f15/stores.zip"), directory.resolve("stores"));
+        variables.put("tables", directory.resolve("stores").resolve(SampleStores.TABLES).toString());
+        variables.put("archive", copy(ARCHIVE, directory.resolve("archive")).toString());
         Stream.of(1, 2, 3).forEach(this::startKvStore);
         for (int id = 1; id <= 3; id++) {
             startSelfManaged("managed" + id, id, "1=$managed1_peer,2=$managed2_peer,3=$managed3_peer");
@@ -115,6 +122,15 @@ final class Deployment {
         hosts = Stream.of(1, 2, 3)
                 .map(id -> new Server(Server.Kind.HOST, id, directory.resolve("host" + id), uri("host" + id), peers))
                 .toList();
+    }
+
+    private static Path copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+        return to;
     }
 
     private void takeLease() {
@@ -173,7 +189,7 @@ final class Deployment {
     }
 
     private void startKvStore(String name, int id, String options, StringWriter output) {
-        String[] arguments = words("server %s --id %d --listen %s --http %s --data $dir/%s"
+        String[] arguments = words("server %s --election-timeout 5s --id %d --listen %s --http %s --data $dir/%s"
                 .formatted(
                         options,
                         id,
