@@ -29,7 +29,7 @@ public sealed interface Report {
      * With the reply to a probe: the sender is an empty initial member.
      *
      * @param membersHash covers the sender's whole list, with the addresses as written
-     * @param fieldHashes one for each {@link Field}; empty from release 8, and if the addresses are opaque
+     * @param fieldHashes one for each {@link Field}; empty if the addresses are opaque
      */
     record EmptyMember(long membersHash, List<Long> fieldHashes) implements Report {
 

@@ -3,8 +3,8 @@ package io.balsa.raft.level;
 /** The library level that every peer must support. A peer without it is refused (ADR 225). */
 public final class PeerLevel {
 
-    /** The highest level of release 8, which no earlier release has. */
-    public static final int REQUIRED = 6;
+    /** The highest level of release 9, which no earlier release has. */
+    public static final int REQUIRED = 7;
 
     private PeerLevel() {}
 

@@ -3,7 +3,6 @@ package io.balsa.raft.message;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.storage.LogPosition;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 
 /**
  * Asks whether the receiver has data, and may ask to join its cluster. A follower relays a request to join to its leader.
@@ -14,7 +13,7 @@ import java.util.Optional;
  * @param initialHash a hash of the ids and roles of the sender's initial members
  * @param commitIndex the sender's commit index
  * @param stamp the sender's encoded stamp; its position must not be moved
- * @param heard the end of the receiver's log, by its latest reply to the sender; empty from an earlier release
+ * @param heard the end of the receiver's log, by its latest reply to the sender
  */
 public record Greeting(
         Member sender,
@@ -24,5 +23,5 @@ public record Greeting(
         long initialHash,
         long commitIndex,
         ByteBuffer stamp,
-        Optional<LogPosition> heard)
+        LogPosition heard)
         implements JoinMessage {}

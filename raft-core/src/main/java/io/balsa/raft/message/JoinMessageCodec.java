@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.storage.LogPosition;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 
 /** Encodes the content of a {@link JoinMessage}. Later releases may append fields, which this codec ignores. */
 final class JoinMessageCodec {
@@ -20,14 +19,14 @@ final class JoinMessageCodec {
                 greeting.sender().id().value(),
                 greeting.sender().address());
         ByteBuffer stamp = greeting.stamp().duplicate();
-        int longs = greeting.heard().isPresent() ? 4 : 2;
-        ByteBuffer out = ByteBuffer.allocate(start.length + longs * Long.BYTES + stamp.remaining())
+        return ByteBuffer.allocate(start.length + 4 * Long.BYTES + stamp.remaining())
                 .put(start)
                 .putLong(greeting.initialHash())
                 .putLong(greeting.commitIndex())
-                .put(stamp);
-        greeting.heard().ifPresent(heard -> out.putLong(heard.index()).putLong(heard.term()));
-        return out.array();
+                .put(stamp)
+                .putLong(greeting.heard().index())
+                .putLong(greeting.heard().term())
+                .array();
     }
 
     static byte[] encode(GreetingReply reply) {
@@ -67,8 +66,7 @@ final class JoinMessageCodec {
         }
         ByteBuffer stamp = in.slice(in.position(), stampBytes);
         in.position(in.position() + stampBytes);
-        Optional<LogPosition> heard =
-                in.remaining() < 2 * Long.BYTES ? Optional.empty() : Optional.of(MessageCodec.position(in));
+        LogPosition heard = MessageCodec.position(in);
         return new Greeting(sender, incarnation, sentNanos, joins, initialHash, commitIndex, stamp, heard);
     }
 

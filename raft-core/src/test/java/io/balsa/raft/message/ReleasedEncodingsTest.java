@@ -24,7 +24,7 @@ final class ReleasedEncodingsTest {
             "532f0000000000000000000000000000010000000100000003000000010000000100000000000000070000000000000000";
     private static final String HASH_REPLY = "0146" + ZERO + FROM_ONE_TO_TWO;
     private static final JoinMessage GREETING =
-            new Greeting(Member.of(4, "a:1"), 5, 6, true, 8, 3, bytes(STAMP), Optional.empty());
+            new Greeting(Member.of(4, "a:1"), 5, 6, true, 8, 3, bytes(STAMP), new LogPosition(9, 2));
     private static final JoinMessage REPLY = new GreetingReply(5, 6, true, 9, "no", true, new LogPosition(8, 2));
 
     @Test
@@ -99,8 +99,8 @@ final class ReleasedEncodingsTest {
     @Test
     void joinMessagesKeepTheirFrames() {
         String start = "0000000000000005" + "0000000000000006" + "01";
-        String greeting = HASH_REPLY + "0000000000000001" + "00000061" + start + "0000000000000004" + "00000003613a31"
-                + "0000000000000008" + "0000000000000003" + STAMP;
+        String greeting = HASH_REPLY + "0000000000000001" + "00000071" + start + "0000000000000004" + "00000003613a31"
+                + "0000000000000008" + "0000000000000003" + STAMP + "0000000000000009" + "0000000000000002";
         String reply = HASH_REPLY + "0000000000000002" + "00000030" + start + "0000000000000009" + "000000026e6f" + "01"
                 + "0000000000000008" + "0000000000000002";
 
@@ -108,18 +108,6 @@ final class ReleasedEncodingsTest {
         assertThat(hex(ReleasedEncodings.encode(ONE, TWO, REPLY))).isEqualTo(reply);
         assertThat(ReleasedEncodings.decodeJoinMessage(bytes(greeting))).contains(GREETING);
         assertThat(ReleasedEncodings.decodeJoinMessage(bytes(reply))).contains(REPLY);
-    }
-
-    @Test
-    void aGreetingAppendsTheLogPositionThatItsSenderHasHeardOf() {
-        JoinMessage greeting =
-                new Greeting(Member.of(4, "a:1"), 5, 6, true, 8, 3, bytes(STAMP), Optional.of(new LogPosition(9, 2)));
-        String released = hex(ReleasedEncodings.encode(ONE, TWO, GREETING));
-
-        String frame = hex(ReleasedEncodings.encode(ONE, TWO, greeting));
-
-        assertThat(frame).isEqualTo(released.replace("00000061", "00000071") + "0000000000000009" + "0000000000000002");
-        assertThat(ReleasedEncodings.decodeJoinMessage(bytes(frame))).contains(greeting);
     }
 
     @Test

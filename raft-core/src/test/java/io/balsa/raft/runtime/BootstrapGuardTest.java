@@ -122,11 +122,6 @@ final class BootstrapGuardTest {
     }
 
     @Test
-    void startsAtLevel6IfTheVotersRunRelease8() {
-        assertThat(node.lead().node.levels()).contains(new Levels(6, 1));
-    }
-
-    @Test
     void doesNotLeadIfAVoterRefuses() {
         campaignWithTheVoteOfTwo();
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisplayName("FirstLevelTest: The library level of a new cluster")
 final class FirstLevelTest {
 
-    private static final SupportedLevels RELEASE_8 = new SupportedLevels(6, 1, 1);
+    private static final SupportedLevels NEXT_RELEASE = new SupportedLevels(Levels.LATEST_LIBRARY + 1, 1, 1);
 
     @AutoClose
     private SteppedCluster cluster;
@@ -30,10 +30,12 @@ final class FirstLevelTest {
     }
 
     /** The last member is a learner. */
-    private void create(int voters) {
+    private void create(int voters, SupportedLevels levels) {
         cluster = new SteppedCluster(
                 Membership.of(members(1, voters), members(voters + 1, voters + 1)),
-                SteppedNode.config().build());
+                SteppedNode.config().build(),
+                levels,
+                parts -> parts);
     }
 
     private void assertStartsAt(int library) {
@@ -54,32 +56,32 @@ final class FirstLevelTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void isThatOfTheOldestVoterOrLearner(long older) {
-        create(3);
+        create(3, NEXT_RELEASE);
         cluster.stop(older);
-        cluster.levels = RELEASE_8;
+        cluster.levels = SupportedLevels.DEFAULT;
         cluster.start(older);
 
-        assertStartsAt(6);
+        assertStartsAt(Levels.LATEST_LIBRARY);
     }
 
     @Test
     void isThatOfASoleVotersOlderLearner() {
-        create(1);
+        create(1, NEXT_RELEASE);
         cluster.stop(1);
         cluster.stop(2);
         cluster.wipe(1);
         cluster.wipe(2);
         cluster.start(1);
-        cluster.levels = RELEASE_8;
+        cluster.levels = SupportedLevels.DEFAULT;
         cluster.start(2);
 
-        assertStartsAt(6);
+        assertStartsAt(Levels.LATEST_LIBRARY);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void doesNotDependOnALearnerThatIsDown(int voters) {
-        create(voters);
+        create(voters, SupportedLevels.DEFAULT);
         cluster.stop(voters + 1);
 
         assertStartsAt(Levels.LATEST_LIBRARY);

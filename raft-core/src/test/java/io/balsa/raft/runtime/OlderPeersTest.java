@@ -29,7 +29,7 @@ final class OlderPeersTest {
 
     private static final List<Long> ALL = List.of(1L, 2L, 3L);
     private static final Duration WHILE = Duration.ofSeconds(5);
-    private static final SupportedLevels RELEASE_7 = new SupportedLevels(5, 1, 1);
+    private static final SupportedLevels RELEASE_8 = new SupportedLevels(6, 1, 1);
 
     @AutoClose
     private SteppedCluster cluster;
@@ -61,12 +61,12 @@ final class OlderPeersTest {
         assertThat(node.health().problems())
                 .filteredOn(problem -> problem.kind() == RaftHealth.Kind.LEVEL_NOT_SUPPORTED)
                 .extracting(RaftHealth.Problem::sentence)
-                .contains("node " + peer + " runs a release before 8, so this node ignores it;"
-                        + " stop all nodes and upgrade them together, or go through release 8");
+                .contains("node " + peer + " runs a release before 9, so this node ignores it;"
+                        + " stop all nodes and upgrade them together, or go through release 9");
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5})
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
     void anExistingClusterKeepsItsLevel(int level) {
         upgradeTogetherFrom(level);
 
@@ -82,12 +82,12 @@ final class OlderPeersTest {
 
     /** At level 1, the log has no history id, so no frame has a stamp. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 5})
+    @ValueSource(ints = {1, 2, 6})
     @Tag("long")
     void aNodeThatIsUpgradedAloneFollowsNoOlderLeader(int level) {
         create(new SupportedLevels(level, 1, 1));
         cluster.awaitLeader();
-        ALL.forEach(id -> restart(id, level == 1 ? SupportedLevels.BASELINE : RELEASE_7));
+        ALL.forEach(id -> restart(id, level == 1 ? SupportedLevels.BASELINE : RELEASE_8));
         long leader = cluster.awaitLeader();
         long upgraded = cluster.follower();
 
@@ -101,13 +101,13 @@ final class OlderPeersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {2, 5})
+    @ValueSource(ints = {2, 6})
     void aFollowerThatIsRolledBackTooFarCountsOnlyOnceItIsUpgradedAgain(int level) {
         upgradeTogetherFrom(level);
         long leader = cluster.awaitLeader();
         long old = cluster.follower();
 
-        restart(old, RELEASE_7);
+        restart(old, RELEASE_8);
         cluster.stop(6 - leader - old);
         CompletableFuture<Applied> command = cluster.propose(leader, "new");
 
@@ -129,7 +129,7 @@ final class OlderPeersTest {
             Stamp own = leader.transport.lastStamp;
 
             leader.transport.receive(
-                    new Stamp(own.history(), true, own.levels(), RELEASE_7, 0, 0, Readiness.READY),
+                    new Stamp(own.history(), true, own.levels(), RELEASE_8, 0, 0, Readiness.READY),
                     new AppendEntriesAccepted(
                             leader.status().term(), TWO, ONE, leader.status().lastIndex()));
             leader.agents.runAll();

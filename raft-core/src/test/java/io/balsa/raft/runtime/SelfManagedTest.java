@@ -590,7 +590,7 @@ final class SelfManagedTest {
         RaftStatus status = cluster.node(leader).status();
         Stamp stamp = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
         LogPosition heard = new LogPosition(status.lastIndex() + laterEntries, status.term() + laterTerms);
-        Greeting greeting = new Greeting(Member.of(4, "local:4"), 1, 0, true, 0, 0, stamp.encode(), Optional.of(heard));
+        Greeting greeting = new Greeting(Member.of(4, "local:4"), 1, 0, true, 0, 0, stamp.encode(), heard);
 
         cluster.deliver(new Frame(
                 ReleasedEncodings.JOIN_GROUP,

@@ -288,10 +288,10 @@ public final class SteppedNode implements AutoCloseable {
         return this;
     }
 
-    /** Replies to the probe that follows the last vote of a first election. Like the unstamped votes, the reply is that of release 8. */
+    /** Replies to the probe that follows the last vote of a first election. */
     void reportEmpty(NodeId voter) {
         transport.receive(
-                new Stamp(History.NONE, false, Levels.BASELINE, new SupportedLevels(6, 1, 1), 0, 0, Readiness.READY),
+                new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 0, 0, Readiness.READY),
                 new LevelReply(voter, ONE, transport.lastNonce));
         agents.runAll();
     }

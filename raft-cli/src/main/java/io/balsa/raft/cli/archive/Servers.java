@@ -84,7 +84,7 @@ final class Servers implements Source, AutoCloseable {
 
     private static String reasonOf(HttpCallException failure) {
         if (failure.status() == 404) {
-            return "it does not serve /admin/log, which needs release 9 or later and the admin routes";
+            return "it does not serve /admin/log, which needs the admin routes";
         }
         return failure.getMessage() + (failure.isAccessDenied() ? " (an archive needs the ADMIN right)" : "");
     }

@@ -200,8 +200,8 @@ class ArchiveCommandTest {
         assertThat(balsa("archive", "check", directory).exitedWith(1).err()).contains("there is no archive");
         assertRefused("no intact backup");
 
-        serve(RaftEndpoint.builder(node)); // replies 404, as release 8 does
-        assertThat(archiveAs("admin").exitedWith(1).err()).contains("needs release 9");
+        serve(RaftEndpoint.builder(node)); // replies 404
+        assertThat(archiveAs("admin").exitedWith(1).err()).contains("needs the admin routes");
         serve(RaftEndpoint.builder(nodes.start(nodes.hostBuilder(2).stateMachines(group -> new Counter())))
                 .admin());
         assertThat(archiveAs("admin").exitedWith(1).err()).contains("is a multi-group host");

@@ -164,7 +164,7 @@ public final class AdminClient {
 
     /**
      * Pauses the membership policy of a self-managed cluster; see {@link io.balsa.raft.MembershipAdmin#pausePolicy}. It can be
-     * repeated. Fails with status 409 if the server is not self-managed, and with 404 if its release has no policy.
+     * repeated. Fails with status 409 if the server is not self-managed.
      */
     public JsonNode pausePolicy() {
         return askLeader("POST", "/admin/policy/pause", Map.of());
@@ -241,7 +241,7 @@ public final class AdminClient {
         }
     }
 
-    /** Reads the committed entries after this position from a full replica. Fails with status 404 if its release cannot serve them. */
+    /** Reads the committed entries after this position from a full replica. Fails with status 404 if it has no admin routes. */
     public LogPage log(URI server, LogPosition after) {
         String path = inGroup("/admin/log?after=" + after.index() + "&term=" + after.term());
         byte[] body = http.sendTo(server, "GET", path).requireSuccess().body();
@@ -258,16 +258,7 @@ public final class AdminClient {
             snapshotUnlessUpToDate(server);
         }
         String query = "?consistency=" + (local ? "local" : "linearizable");
-        HttpAnswer answer = http.download(server, inGroup(EXPORT + query), file, progress);
-        if (answer.status() != 400 || group != 0) {
-            return answer;
-        }
-        // kvstore 0.1.0 takes no parameter, and exports whichever snapshot it has.
-        if (!local) {
-            ask(server, "GET", "/size"); // a linearizable read as the barrier
-            snapshotUnlessUpToDate(server);
-        }
-        return http.download(server, EXPORT, file, progress);
+        return http.download(server, inGroup(EXPORT + query), file, progress);
     }
 
     private void snapshotUnlessUpToDate(URI server) {

@@ -201,7 +201,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                 items -> withdraw(endpoint, attempt, items, timeoutNanos));
     }
 
-    /** An endpoint of an earlier release names no batch, and could not stop a query. */
+    /** Does nothing until the response has named the batch. */
     private void withdraw(URI endpoint, Attempt running, BitSet items, long timeoutNanos) {
         String id = running.batchId;
         if (id != null && !running.isWithdrawing) {

@@ -64,8 +64,8 @@ public final class HistoryHealth {
         report(
                 id,
                 RaftHealth.Kind.LEVEL_NOT_SUPPORTED,
-                "node " + id.value() + " runs a release before 8, so this node ignores it;"
-                        + " stop all nodes and upgrade them together, or go through release 8");
+                "node " + id.value() + " runs a release before 9, so this node ignores it;"
+                        + " stop all nodes and upgrade them together, or go through release 9");
     }
 
     void onOutdated(NodeId id, SupportedLevels supported, Levels active) {

@@ -98,7 +98,7 @@ public final class Admission {
     public boolean accepts(Greeting greeting) {
         return greeting.joins()
                 && !core.membership().contains(greeting.sender().id())
-                && greeting.heard().map(this::includesLatestMembership).orElse(true)
+                && includesLatestMembership(greeting.heard())
                 && refusal(greeting).isEmpty();
     }
 

@@ -78,7 +78,6 @@ public final class SelfManagement implements Duty, MessageFilter {
     private final RivalMonitor rivals;
     private final Admission admission;
     private final Confirmations confirmations;
-    private final LateGreetings late;
     private final PolicyRunner policy;
     private final Inbox<Received> inbox = new Inbox<>();
     private final AtomicInteger queued = new AtomicInteger();
@@ -113,7 +112,6 @@ public final class SelfManagement implements Duty, MessageFilter {
         listening = new ListeningTime(parts.transport(), self, parts.initialMembership(), timeoutNanos);
         survey = new BootstrapSurvey(core, log, parts.initialMembership(), timeoutNanos);
         surveyHealth = new SurveyHealth(core, survey, parts.initialMembership(), listening);
-        late = new LateGreetings(timeoutNanos);
         rivals = new RivalMonitor(log, timeoutNanos);
         joiner = new Joiner(core, self.address(), timeoutNanos, nextGreetingNanos);
         admission = new Admission(core, log, parts);
@@ -223,7 +221,7 @@ public final class SelfManagement implements Duty, MessageFilter {
                             survey.initialHash(),
                             core.commitIndex(),
                             history.stamper().stamp(peer).encode(),
-                            Optional.of(joiner.heardFrom(peer))));
+                            joiner.heardFrom(peer)));
         }
     }
 
@@ -245,7 +243,6 @@ public final class SelfManagement implements Duty, MessageFilter {
                 answer(greeting);
             }
             if ((direct || core.membership().contains(from))
-                    && (greeting.heard().isPresent() || !late.isLate(greeting, nowNanos))
                     && core.leader().isPresent()
                     && admission.accepts(greeting)) {
                 if (core.role() == RaftRole.LEADER) {

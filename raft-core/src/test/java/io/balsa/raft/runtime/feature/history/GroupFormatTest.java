@@ -240,7 +240,7 @@ final class GroupFormatTest {
     }
 
     @Test
-    void theListOfRelease8AgreesOnlyIfItIsSpelledAlike() {
+    void aListOfOpaqueAddressesAgreesOnlyIfItIsSpelledAlike() {
         Report.EmptyMember bare = Report.EmptyMember.of(Membership.ofVoters(List.of(Member.of(1, "a:1"))));
         Report.EmptyMember url = Report.EmptyMember.of(Membership.ofVoters(List.of(Member.of(1, "http://a:1"))));
 

@@ -5,12 +5,12 @@ import static io.balsa.raft.transport.http.support.TransportLog.LOG;
 import io.balsa.raft.transport.http.credential.CredentialFile;
 import io.balsa.raft.transport.http.credential.Placeholder;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Parses a file of shared secrets: one per line, or one per block between {@code BEGIN} and {@code END} lines. Text
@@ -78,7 +78,7 @@ final class SecretFile {
         if (secrets.isEmpty()) {
             throw new IOException(file + ": no secret found; create one with 'openssl rand -hex 32'");
         }
-        return withByteOrderMarks(secrets, bytes);
+        return withByteOrderMarks(secrets);
     }
 
     private static List<String> parse(Path file, List<String> lines) throws IOException {
@@ -126,16 +126,9 @@ final class SecretFile {
         return secret;
     }
 
-    /**
-     * Adds each secret's variant with a UTF-8 byte order mark, which the first release treated as part of the secret.
-     * To stay compatible, every node accepts both variants, and a node whose file has the mark authenticates with that
-     * variant.
-     */
-    private static List<String> withByteOrderMarks(List<String> secrets, byte[] file) {
-        List<String> marked =
-                secrets.stream().map(CredentialFile.BYTE_ORDER_MARK::concat).toList();
-        List<String> all = new ArrayList<>(secrets);
-        all.addAll(new String(file, StandardCharsets.UTF_8).startsWith(marked.get(0)) ? 0 : all.size(), marked);
-        return all;
+    /** Also accepts each secret behind a byte order mark, because release 9 authenticates with that variant if its file has the mark. */
+    private static List<String> withByteOrderMarks(List<String> secrets) {
+        return Stream.concat(secrets.stream(), secrets.stream().map(CredentialFile.BYTE_ORDER_MARK::concat))
+                .toList();
     }
 }

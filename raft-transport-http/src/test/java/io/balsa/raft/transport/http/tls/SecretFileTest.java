@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SecretFileTest {
 
     private static final String SECRET = "5f1d6f0c4b0f4dd5a3a8c2a9a6a1d1f0";
-    // Each secret is also accepted with a byte order mark, which the first release treated as part of it.
+    // Each secret is also accepted with a byte order mark, which release 9 treats as part of it.
     private static final String MARK = CredentialFile.BYTE_ORDER_MARK;
 
     @TempDir
@@ -66,8 +66,8 @@ class SecretFileTest {
     }
 
     @Test
-    void authenticatesWithTheByteOrderMarkAsTheFirstReleaseDid() throws IOException {
-        assertThat(read(MARK + SECRET)).containsExactly(MARK + SECRET, SECRET);
+    void authenticatesWithoutTheByteOrderMark() throws IOException {
+        assertThat(read(MARK + SECRET)).containsExactly(SECRET, MARK + SECRET);
     }
 
     @ParameterizedTest
