@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 final class Browser implements Response.Body {
 
     private static final int ROOM = 1000;
-    private static final Duration SIGN_OF_LIFE_EVERY = Duration.ofSeconds(5);
+    private static final Duration SIGN_OF_LIFE_EVERY = Duration.ofSeconds(1); // stream.js times out without it
     private static final byte[] SIGN_OF_LIFE = ":\n\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] DATA = "data: ".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] END = "\n\n".getBytes(StandardCharsets.US_ASCII);

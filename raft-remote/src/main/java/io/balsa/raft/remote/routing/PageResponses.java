@@ -25,6 +25,7 @@ public final class PageResponses {
             "style.css",
             "icon.svg",
             "page.js",
+            "stream.js",
             "host.js",
             "cluster.js",
             "diagram.js",

@@ -5,6 +5,8 @@ const SILENT_AFTER = 1500; // milliseconds without a word from a server that tel
 export class Cluster {
   page = {};
   demo = null;
+  disconnected = ""; // why the stream is lost
+  now = 0; // when the stream last delivered: a silent stream says nothing about the servers
   nodes = new Map();
   labels = new Map(); // of entries that somebody wrote at a page, by index
   heard = new Map(); // when a server last had something from another, as "to<from"
@@ -15,11 +17,12 @@ export class Cluster {
     this.labels.clear();
     this.heard.clear();
     this.demo = null;
+    this.disconnected = "";
   }
 
   takeNode(node) {
     const before = node.source === "raft" ? {} : this.nodes.get(node.id) ?? {};
-    const now = performance.now();
+    const now = this.now;
     this.nodes.set(node.id, { ...before, ...node, at: now });
     for (const message of node.received ?? []) this.heard.set(`${node.id}<${message.peer}`, now);
   }
@@ -37,10 +40,11 @@ export class Cluster {
 
   /** running, starting, paused, killed, stopped in a running process, silent if nobody knows why, or unknown: a follower hears of the leader only. */
   condition(id) {
+    if (this.disconnected) return "unknown";
     const told = this.demo?.servers[id]?.condition;
     if (told && told !== "running") return told;
     const node = this.nodes.get(id);
-    if (!node || node.source === "silent" || performance.now() - node.at > SILENT_AFTER) return "silent";
+    if (!node || node.source === "silent" || this.now - node.at > SILENT_AFTER) return "silent";
     if (node.live === false) return "stopped";
     if (node.source === "raft" && node.id !== this.leader) {
       return node.contactMillis === undefined ? "unknown" : node.contactMillis > SILENT_AFTER ? "silent" : "running";
@@ -58,14 +62,20 @@ export class Cluster {
   }
 
   role(id) {
-    return this.nodes.get(id)?.role ?? "";
+    const role = this.nodes.get(id)?.role ?? "";
+    return role === "leader" && this.demo && id !== this.leader ? "stale_leader" : role;
+  }
+
+  get majority() {
+    return Math.floor(this.ids.length / 2) + 1;
   }
 
   /** Who leads a majority: not one who is cut off and does not know yet. */
   get leader() {
     if (this.page.mode === "server") return this.nodes.get(this.page.self)?.leader ?? 0;
-    const leading = this.ids.filter((id) => this.takesPart(id) && this.role(id) === "leader");
-    return leading.sort((a, b) => (this.nodes.get(b).term ?? 0) - (this.nodes.get(a).term ?? 0))[0] ?? 0;
+    const present = this.ids.filter((id) => this.takesPart(id)).map((id) => this.nodes.get(id));
+    if (present.length < this.majority) return 0;
+    return present.filter((node) => node.role === "leader").sort((a, b) => b.term - a.term)[0]?.id ?? 0;
   }
 
   get commit() {

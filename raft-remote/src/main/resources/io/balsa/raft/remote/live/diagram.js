@@ -63,9 +63,9 @@ export class Diagram {
     const condition = this.cluster.condition(id);
     const node = this.cluster.nodes.get(id);
     const isUp = condition === "running" || condition === "paused";
-    const state = isUp ? (node?.role ?? "").replace("_", " ") : condition;
+    const state = isUp ? this.cluster.role(id).replace("_", " ") : condition;
     role.textContent = condition === "paused" ? "paused" : state.replace("pre candidate", "candidate");
-    group.setAttribute("class", `server ${condition} ${isUp ? (node?.role ?? "") : ""}`);
+    group.setAttribute("class", `server ${condition} ${isUp ? this.cluster.role(id) : ""}`);
     group.classList.toggle("cut-off", this.cluster.isCutOff(id));
     paintTerm(group, node?.term);
   }

@@ -9,6 +9,7 @@ const PERSONS = {
   cut: "You partitioned",
   heal: "You reconnected",
 };
+const FAULTS = { pause: "paused", kill: "killed", cut: "partitioned" };
 
 /** What happened, newest first, in sentences. */
 export class Events {
@@ -16,12 +17,14 @@ export class Events {
     this.list = list;
     this.cluster = cluster;
     this.seen = new Set();
-    this.disturbed = null; // what somebody did last that may have cost the cluster its leader
+    this.leader = 0; // according to the events, which a new browser receives long after they happened
+    this.disturbed = null; // the fault that the leader suffers
   }
 
   clear() {
     this.list.replaceChildren();
     this.seen.clear();
+    this.leader = 0;
     this.disturbed = null;
   }
 
@@ -50,7 +53,8 @@ export class Events {
     const who = `Node ${node}`;
     if (level === "person") {
       if (name === "written") return `You wrote ${fields.key} = ${fields.value}: entry ${fields.index}, in ${millis(fields.duration)}`;
-      if (["pause", "kill", "cut"].includes(name)) this.disturbed = { time, words: `node ${node} was ${{ pause: "paused", kill: "killed", cut: "partitioned" }[name]}` };
+      if (name === "write_failed") return `You tried to write ${fields.key} = ${fields.value}: ${fields.error}`;
+      if (node === this.leader) this.disturbed = FAULTS[name] && { time, words: `node ${node} was ${FAULTS[name]}` };
       return `${PERSONS[name] ?? name} node ${node}`;
     }
     switch (name) {
@@ -60,7 +64,7 @@ export class Events {
         return this.cluster.page.mode === "server" && fields.new_leader && fields.new_leader !== node
           ? `${who} follows node ${fields.new_leader}` : "";
       case "election_started": return `${who} starts an election in term ${fields.term}`;
-      case "election_won": return `${who} leads term ${fields.term}, with ${fields.vote_count} votes${this.since(time)}`;
+      case "election_won": return `${who} leads term ${fields.term}, with ${fields.vote_count} votes${this.since(node, time)}`;
       case "election_lost": return `${who} loses the election in term ${fields.term}: ${fields.reason}`;
       case "vote_granted": return fields.candidate_id === node ? "" : `${who} votes for node ${fields.candidate_id} in term ${fields.term}`;
       case "vote_denied": return `${who} refuses its vote to node ${fields.candidate_id}: ${fields.reason}`;
@@ -78,8 +82,9 @@ export class Events {
   }
 
   /** How long nobody could write, after what somebody did. */
-  since(time) {
+  since(winner, time) {
     const cause = this.disturbed;
+    this.leader = winner;
     this.disturbed = null;
     return cause && time > cause.time ? `, ${millis(time - cause.time)} after ${cause.words}` : "";
   }

@@ -54,7 +54,7 @@ export class Logs {
   drawRow(id, row) {
     const condition = this.cluster.condition(id);
     const node = this.cluster.nodes.get(id);
-    const role = (node?.role ?? "").replace("_", "-");
+    const role = this.cluster.role(id).replace("_", "-");
     row.article.className = `server-row ${condition}`;
     row.article.dataset.role = condition === "running" ? role : condition;
     row.article.dataset.term = node?.term ?? 0;
@@ -128,7 +128,7 @@ export class Logs {
         button.title = ACTIONS[action].title;
         button.setAttribute("aria-label", `${ACTIONS[action].label} node ${id}`);
       }
-      button.disabled = action === "pause" && condition !== "running";
+      button.disabled = condition === "unknown" || (action === "pause" && condition !== "running");
     });
   }
 

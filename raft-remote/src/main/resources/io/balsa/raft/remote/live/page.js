@@ -3,8 +3,10 @@ import { Cluster } from "./cluster.js";
 import { Diagram } from "./diagram.js";
 import { Events } from "./events.js";
 import { Logs } from "./logs.js";
+import { follow } from "./stream.js";
 
 const find = (id) => document.getElementById(id);
+const urlOf = (path) => new URL(path, location.origin + location.pathname); // fetch refuses a base URL with credentials
 const cluster = new Cluster();
 const diagram = new Diagram(find("diagram"), cluster);
 const logs = new Logs(find("servers"), cluster, order);
@@ -17,6 +19,7 @@ const takes = {
     charts.clear();
     events.clear();
     cluster.page = message;
+    setConnection("live", true);
     const isDemo = message.mode === "demo";
     setText("whose", isDemo ? "demonstration" : `cluster ${message.cluster}, as node ${message.self} sees it`);
     document.title = isDemo ? "Balsa demonstration" : `Balsa: node ${message.self}`;
@@ -43,12 +46,12 @@ const takes = {
   },
 };
 
-const stream = new EventSource(`stream${location.search}`);
-stream.addEventListener("open", () => setConnection("live", true));
-stream.addEventListener("error", () => setConnection("reconnecting", false));
-stream.addEventListener("message", ({ data }) => {
-  const message = JSON.parse(data);
-  takes[message.type]?.(message);
+follow(urlOf(`stream${location.search}`), (messages) => {
+  cluster.now = performance.now();
+  for (const message of messages) takes[message.type]?.(message);
+}, (reason) => {
+  cluster.disconnected = reason;
+  setConnection("reconnecting", false);
 });
 
 function setConnection(words, isLive) {
@@ -70,27 +73,33 @@ function draw() {
   drawVerdict();
   diagram.draw();
   logs.draw();
-  charts.draw();
+  if (!cluster.disconnected) charts.draw();
 }
 
 setInterval(drawSoon, 250); // that somebody is silent is to be seen, too
 
+let recoveries = 0; // how often the headline has announced a leader, which outdates the errors of earlier orders
+
 function drawVerdict() {
   const [verdict, reason] = judge();
+  if (cluster.leader && verdict !== find("verdict").textContent) {
+    recoveries++;
+    if (find("answer").classList.contains("problem")) say("", false);
+  }
   setText("verdict", verdict);
   setText("reason", reason);
 }
 
 /** How the cluster is, in two sentences. */
 function judge() {
+  if (cluster.disconnected) return ["Disconnected", `${cluster.disconnected} This page reconnects by itself.`];
   const ids = cluster.ids;
   if (ids.length === 0) return ["Waiting for the nodes", ""];
   const present = ids.filter((id) => cluster.takesPart(id));
   const absent = ids.filter((id) => !cluster.takesPart(id))
     .map((id) => `Node ${id} is ${cluster.isCutOff(id) && cluster.condition(id) === "running" ? "partitioned" : cluster.condition(id)}.`);
   if (cluster.page.mode === "server") return judgeAsServer(cluster.page.self, absent);
-  const majority = Math.floor(ids.length / 2) + 1;
-  const leader = cluster.leader;
+  const { leader, majority } = cluster;
   if (present.length < majority) {
     return ["No quorum", `${absent.join(" ")} Nothing can be written until ${majority} of ${ids.length} nodes are connected.`];
   }
@@ -112,20 +121,25 @@ function judgeAsServer(self, absent) {
 }
 
 async function order(wish) {
-  const response = await fetch("order", {
+  const recoveriesBefore = recoveries;
+  const answer = await fetch(urlOf("order"), {
     method: "POST",
     headers: { "Content-Type": "application/json" },
     body: JSON.stringify(wish),
-  }).catch(() => null);
-  const answer = response ? await response.json() : { error: "the demonstration does not answer" };
-  if (answer.error) say(answer.error, true);
+  }).then((response) => response.json()).catch(() => ({ error: "the demonstration does not answer" }));
+  if (answer.error) say(recoveries === recoveriesBefore ? answer.error : "", true);
   return answer;
 }
 
 find("write").addEventListener("submit", async (submitted) => {
   submitted.preventDefault();
+  // One write at a time: a browser opens only six connections to a server, and waiting writes would hold them all.
+  const button = submitted.target.querySelector(".primary");
+  if (button.ariaDisabled) return;
+  button.ariaDisabled = "true"; // unlike disabled, it keeps the focus
   say("writing", false);
   const answer = await order({ do: "write", key: find("key").value, value: find("value").value });
+  button.ariaDisabled = null;
   if (!answer.error) {
     say(`Committed as entry ${answer.index} in ${answer.duration < 10 ? answer.duration.toFixed(1) : Math.round(answer.duration)} ms.`, false);
   }

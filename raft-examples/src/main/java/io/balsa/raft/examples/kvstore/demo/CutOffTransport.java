@@ -7,22 +7,23 @@ import io.balsa.raft.transport.ForwardingTransport;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Transport;
 import java.nio.ByteBuffer;
-import java.util.function.BooleanSupplier;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /** A transport that silently drops all messages, in both directions, while its server is partitioned. */
 public final class CutOffTransport extends ForwardingTransport {
 
-    /** The byte on a demo server's standard input that starts the partition. */
-    public static final byte CUT_OFF = '-';
+    private final Path marker;
 
-    /** The byte that ends the partition. */
-    public static final byte HEAL = '+';
-
-    private final BooleanSupplier isCutOff;
-
-    public CutOffTransport(Transport network, BooleanSupplier isCutOff) {
+    /** Wraps the network of the server with this data directory. */
+    public CutOffTransport(Transport network, Path data) {
         super(network);
-        this.isCutOff = isCutOff;
+        this.marker = markerOf(data);
+    }
+
+    /** The server is partitioned while this file exists, so a partition holds from the first message after a restart. */
+    static Path markerOf(Path data) {
+        return data.resolveSibling(data.getFileName() + ".partitioned");
     }
 
     @Override
@@ -30,7 +31,7 @@ public final class CutOffTransport extends ForwardingTransport {
         super.start(self, new ForwardingReceiver(receiver) {
             @Override
             public void onFrame(NodeId from, int group, ByteBuffer payload) {
-                if (!isCutOff.getAsBoolean()) {
+                if (!Files.exists(marker)) {
                     super.onFrame(from, group, payload);
                 }
             }
@@ -38,7 +39,7 @@ public final class CutOffTransport extends ForwardingTransport {
             // A real partition would hide the peer's death too.
             @Override
             public void onGone(NodeId peer) {
-                if (!isCutOff.getAsBoolean()) {
+                if (!Files.exists(marker)) {
                     super.onGone(peer);
                 }
             }
@@ -47,7 +48,7 @@ public final class CutOffTransport extends ForwardingTransport {
 
     @Override
     public void send(NodeId to, Frame frame) {
-        if (!isCutOff.getAsBoolean()) {
+        if (!Files.exists(marker)) {
             super.send(to, frame);
         }
     }

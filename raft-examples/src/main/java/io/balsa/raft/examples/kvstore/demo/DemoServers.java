@@ -2,8 +2,10 @@ package io.balsa.raft.examples.kvstore.demo;
 
 import io.balsa.raft.remote.live.Controls.RefusedException;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,16 +63,20 @@ final class DemoServers implements AutoCloseable {
 
     /** Records a status report from a server. */
     void onStatus(JsonNode node) {
+        long id = node.path("id").asLong(0);
         boolean isUp;
         synchronized (this) {
-            Server server = servers.get(node.path("id").asLong(0));
+            Server server = servers.get(id);
             if (server == null) {
                 return;
             }
             server.leads = node.path("role").asString("").equals("leader");
             server.term = node.path("term").asLong(0);
             isUp = server.condition == Condition.STARTING;
-            server.condition = isUp ? Condition.RUNNING : server.condition;
+            if (isUp) {
+                server.condition = Condition.RUNNING;
+                updatePartition(id, server);
+            }
         }
         if (isUp) {
             onChange.run();
@@ -120,7 +126,7 @@ final class DemoServers implements AutoCloseable {
                 case "heal" -> cutOff(id, server, false);
                 default -> throw new RefusedException("unknown action '" + action + "'");
             }
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             throw new RefusedException("node " + id + ": " + e.getMessage());
         }
     }
@@ -132,26 +138,30 @@ final class DemoServers implements AutoCloseable {
     }
 
     private void restart(long id, Server server) throws IOException {
-        cluster.start(id);
         server.condition = Condition.STARTING;
         server.leads = false;
+        updatePartition(id, server);
+        cluster.start(id);
         watchProcess(id);
-        if (server.cutOff) {
-            signal(id, CutOffTransport.CUT_OFF);
-        }
     }
 
-    private void cutOff(long id, Server server, boolean isCutOff) throws IOException {
+    private void cutOff(long id, Server server, boolean isCutOff) {
         server.cutOff = isCutOff;
-        if (server.condition != Condition.KILLED) {
-            signal(id, isCutOff ? CutOffTransport.CUT_OFF : CutOffTransport.HEAL);
-        }
+        updatePartition(id, server);
     }
 
-    private void signal(long id, byte signal) throws IOException {
-        OutputStream in = cluster.process(id).getOutputStream();
-        in.write(signal);
-        in.flush();
+    /** A starting server stays partitioned until its first status, or it would vote while the page shows no quorum. */
+    private void updatePartition(long id, Server server) {
+        Path marker = CutOffTransport.markerOf(cluster.dataOf(id));
+        try {
+            if (server.cutOff || server.condition == Condition.STARTING) {
+                Files.writeString(marker, "");
+            } else {
+                Files.deleteIfExists(marker);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /**

@@ -157,7 +157,9 @@ final class LiveDemo implements Controls, AutoCloseable {
             publish(0, "written", Instant.now(), done);
             return done;
         } catch (HttpCallException e) {
-            throw new RefusedException(String.valueOf(e.getMessage()));
+            String error = String.valueOf(e.getMessage());
+            publish(0, "write_failed", Instant.now(), Map.of("key", key, "value", value, "error", error));
+            throw new RefusedException(error);
         }
     }
 
