@@ -4,6 +4,7 @@ import io.balsa.raft.fixtures.ChildProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 
 /** {@code kvstore demo --serve}, run from the jar as a user would run it. */
 record DemoProcess(ChildProcess process) implements AutoCloseable {
@@ -16,6 +17,15 @@ record DemoProcess(ChildProcess process) implements AutoCloseable {
     URI address() {
         process.awaitLines(1, "Three nodes are running");
         return URI.create(process.output().replaceFirst("(?s).*?(http://\\S+/).*", "$1"));
+    }
+
+    /** The servers' client addresses, from their command lines, in the format of {@code --cluster}. */
+    String servers() {
+        return process.handle()
+                .children()
+                .flatMap(child -> child.info().commandLine().stream())
+                .map(command -> command.replaceFirst(".* --http (\\S+).*", "http://$1"))
+                .collect(Collectors.joining(","));
     }
 
     /** Stops the demo as Ctrl-C does, and fails unless it exits. */

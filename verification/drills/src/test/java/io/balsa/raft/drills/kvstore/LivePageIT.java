@@ -1,10 +1,21 @@
 package io.balsa.raft.drills.kvstore;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static io.balsa.raft.drills.kvstore.PageDriver.attribute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.drills.kvstore.PageDriver.Look;
 import io.balsa.raft.examples.Examples;
+import io.balsa.raft.examples.kvstore.Relay;
+import io.balsa.raft.examples.kvstore.live.Watcher;
+import io.balsa.raft.remote.routing.PageResponses;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.demo.WriteLoad;
@@ -33,6 +44,18 @@ import org.openqa.selenium.WebElement;
 class LivePageIT {
 
     private static final int SIZE = 3;
+    private static final Pattern COMMITTED = Pattern.compile("Committed as entry (\\d+)");
+    private static final String ORDERS_OF_FIVE_PRESSES = """
+            (() => {
+              const send = fetch;
+              let orders = 0;
+              window.fetch = (...request) => (orders++, send(...request));
+              for (let i = 0; i < 5; i++) document.querySelector("#write .primary").click();
+              return orders;
+            })()""";
+    private static final String CLIPPED_ELEMENTS = """
+            [...document.querySelectorAll("html, #events, #answer")]
+              .filter((each) => each.scrollWidth > each.clientWidth).map((each) => each.id || each.tagName)""";
 
     @TempDir
     private Path directory;
@@ -148,7 +171,7 @@ class LivePageIT {
     }
 
     @Test
-    @DisplayName("shows three servers, a new leader after a kill, and writes")
+    @DisplayName("shows three servers, a new leader after a kill, and writes, which wrap on a phone")
     void showsAFailover() throws Exception {
         try (DemoProcess demo = DemoProcess.start(directory);
                 PageDriver page = new PageDriver(demo.address())) {
@@ -159,54 +182,176 @@ class LivePageIT {
             write(page, "colour", "blue", SIZE);
 
             failOver(page);
-            write(page, "colour", "green", SIZE - 1);
+            write(page, "colour", "0123456789abcdef".repeat(2), SIZE - 1);
+            page.animate();
+            page.one("#diagram .flight");
             page.picture(new Look("laptop-light", 1280, "light"));
             page.picture(new Look("phone-dark", 390, "dark"));
             page.picture(new Look("phone-light", 390, "light"));
+            assertThat(page.evaluate(CLIPPED_ELEMENTS)).isEqualTo("[]");
             page.picture(new Look("laptop-dark", 1280, "dark"));
+        }
+    }
+
+    @Test
+    @DisplayName("keeps a partitioned node behind over a restart, and blames no election on a fault that has ended")
+    void keepsAPartition() throws Exception {
+        try (DemoProcess demo = DemoProcess.start(directory);
+                PageDriver page = new PageDriver(demo.address())) {
+            String follower = withRole(page, "follower");
+            press(page, follower, "cut");
+            page.awaitText(row(follower), "partitioned");
+            String entry = " .cell.applied[data-index='" + write(page, "colour", "blue", SIZE - 1) + "']";
+
+            press(page, follower, "kill");
+            press(page, follower, "restart");
+
+            page.one(row(follower) + "[data-role=pre-candidate]"); // it has heard of no leader for a whole timeout
+            assertThat(page.one(row(follower)).getText()).contains("partitioned");
+            assertThat(page.all(row(follower) + entry)).isEmpty();
+            page.picture(new Look("partitioned", 1280, "light"));
+            press(page, follower, "heal");
+            page.one(row(follower) + entry);
+
+            press(page, follower, "pause");
+            press(page, follower, "continue");
+            page.awaitText("#reason", "All 3 nodes are active");
+            page.awaitText("#events", "You resumed");
+            assertThat(latestElectionAfterATransfer(page, demo)).doesNotContain("after node");
+        }
+    }
+
+    /** Transfers the leadership as an operator would, and returns what the page says about that election. */
+    private static String latestElectionAfterATransfer(PageDriver page, DemoProcess demo) {
+        long begun = System.currentTimeMillis();
+        Awaitility.await()
+                .until(() -> Examples.kvstore("transfer", withRole(page, "follower"), "--cluster", demo.servers())
+                                .exitCode()
+                        == 0);
+        return page.await(
+                "the election",
+                () -> page.all("#events [data-event=election_won]").stream()
+                        .filter(won -> Double.parseDouble(attribute(won, "data-time")) >= begun)
+                        .map(WebElement::getText)
+                        .findFirst());
+    }
+
+    @Test
+    @DisplayName("says that it is disconnected, and why, and reconnects by itself")
+    void saysDisconnected() throws Exception {
+        try (DemoProcess demo = DemoProcess.start(directory);
+                Relay network = new Relay(demo.address());
+                PageDriver page = new PageDriver(network.address())) {
+            page.awaitText("#reason", "All 3 nodes are active");
+
+            network.cut();
+            page.recordStates();
+
+            page.awaitText("#verdict", "Disconnected");
+            page.awaitCount("[data-role=unknown]", SIZE);
+            assertThat(page.evaluate("states")).doesNotContain("No quorum: silent,silent,silent");
+            page.picture(new Look("disconnected", 1280, "light"));
+
+            network.heal();
+            page.awaitText("#reason", "All 3 nodes are active");
+        }
+    }
+
+    @Test
+    @DisplayName("says why the server refuses one browser too many, and connects when another leaves")
+    void saysWhyItIsRefused() throws Exception {
+        try (InProcessCluster cluster = new InProcessCluster(directory)) {
+            URI address = cluster.startAll().clients().getFirst().resolve(ServerPage.PATH);
+            List<Watcher> others = new ArrayList<>();
+            while (others.size() < PageResponses.MOST_BROWSERS) {
+                others.add(new Watcher(address.resolve("stream")));
+            }
+            try (PageDriver page = new PageDriver(address)) {
+                page.awaitText("#reason", "at most 16 browsers can watch");
+                page.picture(new Look("refused", 390, "light"));
+
+                others.forEach(Watcher::close);
+
+                page.awaitText("#verdict", "leads term");
+            }
+        }
+    }
+
+    @Test
+    @DisplayName("keeps its headline, rows and errors in agreement, and its buttons working, while the quorum is lost")
+    void losesTheQuorum() throws Exception {
+        try (DemoProcess demo = DemoProcess.start(directory);
+                PageDriver page = new PageDriver(demo.address())) {
+            String survivor = withRole(page, "leader");
+            List<String> others =
+                    Stream.of("1", "2", "3").filter(id -> !id.equals(survivor)).toList();
+            page.recordStates();
+            others.forEach(id -> press(page, id, "kill"));
+            page.awaitCount("[data-role=killed]", 2);
+            page.awaitText("#verdict", "No quorum");
+
+            // In one script, so that no write can end between two presses.
+            assertThat(page.evaluate(ORDERS_OF_FIVE_PRESSES)).isEqualTo("1");
+            press(page, survivor, "cut");
+            press(page, survivor, "heal");
+            page.one("#answer.problem");
+            page.picture(new Look("no-quorum", 390, "light"));
+            others.forEach(id -> press(page, id, "restart"));
+
+            page.awaitText("#reason", "All 3 nodes are active");
+            page.one("[data-role=leader]");
+            assertThat(page.all("#answer.problem")).isEmpty();
+            page.awaitText("#events [data-event=write_failed]", "colour = blue");
+            assertThat(page.evaluate("states.join('\\n')").lines())
+                    .anyMatch(state -> state.startsWith("No quorum"))
+                    .allMatch(state -> state.startsWith("Node") == state.matches(".*:.*[ ,]leader.*"));
+            page.picture(new Look("recovered", 1280, "light"));
         }
     }
 
     /** Kills the leader, and waits until the page shows that another server has won an election. */
     private static void failOver(PageDriver page) {
-        String leader = attribute(page.one("[data-role=leader]"), "data-server");
-        page.click("[data-server='" + leader + "'] [data-do=kill]");
+        String leader = withRole(page, "leader");
+        press(page, leader, "kill");
 
-        page.one("[data-server='" + leader + "'][data-role=killed]");
-        WebElement killed = page.one("#events [data-event=kill][data-node='" + leader + "']");
-        double begun = time(killed);
-        page.await(
-                "another leads",
-                () -> page.all("#events [data-event=election_won]").stream()
-                        .filter(won -> time(won) > begun)
-                        .findFirst());
-        assertThat(attribute(page.one("[data-role=leader]"), "data-server")).isNotEqualTo(leader);
+        page.one(row(leader) + "[data-role=killed]");
+        page.one("#events [data-event=kill][data-node='" + leader + "']");
+        page.one("#events [data-event=election_won][data-node='" + withRole(page, "leader") + "']");
     }
 
-    private static double time(WebElement event) {
-        return Double.parseDouble(attribute(event, "data-time"));
+    private static String withRole(PageDriver page, String role) {
+        return attribute(page.one("[data-role=" + role + "]"), "data-server");
     }
 
-    /** Writes a key, and waits until the page shows that this many servers have applied the write. */
-    private static void write(PageDriver page, String key, String value, int servers) {
+    private static String row(String server) {
+        return "[data-server='" + server + "']";
+    }
+
+    private static void press(PageDriver page, String server, String action) {
+        page.click(row(server) + " [data-do=" + action + "]:enabled");
+    }
+
+    /** Writes a key, again if an election interferes. Returns the entry's index once this many servers have applied it. */
+    private static String write(PageDriver page, String key, String value, int servers) {
         page.fill("#key", key);
         page.fill("#value", value);
-        page.click("#write .primary");
-
-        String index = page.await(
-                "the answer",
-                () -> page.all("#events [data-event=written]").stream()
-                        .findFirst()
-                        .filter(written -> written.getText().contains(key + " = " + value))
-                        .map(written -> attribute(written, "data-index")));
+        String index = page.await("a commit", () -> {
+            page.click("#write .primary");
+            page.one("#write .primary:not([aria-disabled])");
+            return Optional.of(COMMITTED.matcher(page.one("#answer").getText()))
+                    .filter(Matcher::find)
+                    .map(answer -> answer.group(1));
+        });
+        page.awaitText("#events [data-event=written][data-index='" + index + "']", key + " = " + value);
         page.awaitCount(".cell.applied.labelled[data-index='" + index + "']", servers);
+        return index;
     }
 
     @Test
     @DisplayName("of a server shows the cluster, and offers no controls")
     void isReadOnlyOnAServer() throws Exception {
         LocalCluster.Options options =
-                LocalCluster.Options.of(SIZE, Duration.ofSeconds(1)).withExtras("--ui");
+                LocalCluster.Options.of(SIZE, Timeouts.ABOVE_PAUSES).withExtras("--ui");
         try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), options)) {
             cluster.startAll();
             KvClient client = new KvClient(cluster.clients(), Duration.ofSeconds(60), KvClient.UnknownOutcome.FAIL);

@@ -24,12 +24,13 @@ final class PageDriver implements AutoCloseable {
     /** The name, window width and colour theme of a screenshot. */
     record Look(String name, int width, String theme) {}
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100); // each poll costs the browser CPU time
     private static final Path PICTURES = Path.of("target", "live-page");
     private static final String HAS_SETTLED =
             "return !document.getAnimations().some((each) => each instanceof CSSTransition)";
 
     private final ChromeDriver browser;
+    private String motion = "reduce"; // without a GPU, the animation takes most of a core
 
     /** Opens the page. */
     PageDriver(URI page) {
@@ -52,6 +53,12 @@ final class PageDriver implements AutoCloseable {
         browser.get(page.toString());
     }
 
+    /** Lets the page animate its messages. */
+    void animate() {
+        motion = "no-preference";
+        show(new Look("", 1280, "light"));
+    }
+
     List<WebElement> all(String selector) {
         return browser.findElements(By.cssSelector(selector));
     }
@@ -63,9 +70,33 @@ final class PageDriver implements AutoCloseable {
 
     /** Waits until this many elements match the selector. */
     void awaitCount(String selector, int count) {
-        Awaitility.await(count + " of " + selector)
-                .atMost(PATIENCE)
-                .until(() -> all(selector).size() == count);
+        Awaitility.await(count + " of " + selector).pollInterval(POLL_INTERVAL).until(() -> all(selector).size() == count);
+    }
+
+    /** Waits until the text of an element contains this. */
+    void awaitText(String selector, String text) {
+        await(
+                text + " in " + selector,
+                () -> all(selector).stream()
+                        .filter(element -> element.getText().contains(text))
+                        .findFirst());
+    }
+
+    /** Evaluates a JavaScript expression in the page. */
+    String evaluate(String expression) {
+        return String.valueOf(browser.executeScript("return " + expression));
+    }
+
+    /** From now on, records each state of the page in the array {@code states}, as "headline: role,role,role". */
+    void recordStates() {
+        browser.executeScript("""
+                window.states = [];
+                new MutationObserver(() => {
+                  const roles = [...document.querySelectorAll(".server-row")].map((row) => row.dataset.role);
+                  const state = `${document.getElementById("verdict").textContent}: ${roles}`;
+                  if (state !== states.at(-1)) states.push(state);
+                }).observe(document.body, { subtree: true, childList: true, attributes: true });
+                """);
     }
 
     static String attribute(WebElement element, String name) {
@@ -85,8 +116,7 @@ final class PageDriver implements AutoCloseable {
 
     /** Polls until the supplier returns a value. Retries if the page changes during a poll. */
     <T> T await(String what, Supplier<Optional<T>> something) {
-        return Awaitility.await(what)
-                .atMost(PATIENCE)
+        return Awaitility.await(what).pollInterval(POLL_INTERVAL)
                 .ignoreExceptionsInstanceOf(WebDriverException.class)
                 .until(something::get, Optional::isPresent)
                 .orElseThrow();
@@ -95,8 +125,7 @@ final class PageDriver implements AutoCloseable {
     /** Saves a screenshot of the whole page in the build directory. */
     void picture(Look look) throws IOException {
         show(look);
-        Awaitility.await("the colours of " + look)
-                .atMost(PATIENCE)
+        Awaitility.await("the colours of " + look).pollInterval(POLL_INTERVAL)
                 .until(() -> Boolean.TRUE.equals(browser.executeScript(HAS_SETTLED)));
         Map<String, Object> picture = browser.executeCdpCommand(
                 "Page.captureScreenshot", Map.of("format", "webp", "quality", 80, "captureBeyondViewport", true));
@@ -112,7 +141,7 @@ final class PageDriver implements AutoCloseable {
                 Map.of("width", look.width(), "height", 900, "deviceScaleFactor", 1, "mobile", look.width() < 600));
         browser.executeCdpCommand(
                 "Emulation.setEmulatedMedia",
-                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", look.theme()))));
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", look.theme()), Map.of("name", "prefers-reduced-motion", "value", motion))));
     }
 
     @Override
