@@ -1,5 +1,6 @@
 package io.balsa.raft.examples;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 @DisplayName("AddressSpellingsTest: Builders, clients and flags")
 @Timeout(60)
+@Tag("long")
 class AddressSpellingsTest {
 
     @AutoClose

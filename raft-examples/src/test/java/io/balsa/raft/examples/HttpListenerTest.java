@@ -1,5 +1,6 @@
 package io.balsa.raft.examples;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 @DisplayName("HttpListenerTest: An HTTP listener")
+@Tag("long")
 class HttpListenerTest {
 
     private static final int ROUNDS = 40;

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Users copy the examples, so the main sources of all examples may use only Balsa's public API. */
+@Tag("long")
 final class PublicApiTest {
 
     /** raft-cli is a program without a module descriptor. These classes are its only API. */

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("CoordinationPageTest: docs/guides/coordination.md")
+@Tag("long")
 class CoordinationPageTest {
 
     /** The soak builds and runs this program as a project of its own. */
@@ -58,7 +59,6 @@ class CoordinationPageTest {
     }
 
     @Test
-    @Tag("long")
     @DisplayName("shows a registry that compiles")
     void registryCompiles(@TempDir Path classes) {
         ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();

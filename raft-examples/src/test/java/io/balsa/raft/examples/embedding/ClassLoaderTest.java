@@ -1,5 +1,7 @@
 package io.balsa.raft.examples.embedding;
 
+import org.junit.jupiter.api.Tag;
+import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -49,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Each test builds with a class loader of the application's own, and does all the rest on threads that have another. */
 @DisplayName("ClassLoaderTest: User code sees the class loader with which it was built")
 @Timeout(60)
+@Tag("long")
 class ClassLoaderTest {
 
     private final Application application = new Application();
@@ -277,7 +280,7 @@ class ClassLoaderTest {
     private static RaftNode.Builder ofTwo(int id, LocalNetwork network, Application owner) {
         return member(id, network, owner)
                 .member(2, "two")
-                .config(RaftConfig.builder().forwardProposals(true).build());
+                .config(RaftConfig.builder().electionTimeout(Timeouts.ABOVE_PAUSES).forwardProposals(true).build());
     }
 
     private static RaftNode.Builder member(int id, LocalNetwork network, Application owner) {

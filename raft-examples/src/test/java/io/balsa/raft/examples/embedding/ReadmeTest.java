@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.embedding;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.Page;
@@ -7,6 +8,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("ReadmeTest: The README")
+@Tag("long")
 class ReadmeTest {
 
     @Test

@@ -1,5 +1,7 @@
 package io.balsa.raft.examples.kvstore;
 
+import org.junit.jupiter.api.Tag;
+import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -26,10 +28,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("ForeignHistoryTest: On real files and HTTP")
+@Tag("long")
 final class ForeignHistoryTest {
 
     @AutoClose
-    private final Nodes nodes = new Nodes("same-name").config(config -> config.catchUpTimeout(Duration.ofSeconds(1)));
+    private final Nodes nodes = new Nodes("same-name").config(config -> config.catchUpTimeout(Timeouts.ABOVE_PAUSES));
 
     @TempDir
     private Path directory;

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.kvstore.server.KvServer;
@@ -8,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 final class NeededCommandsTest {
 
     @ParameterizedTest

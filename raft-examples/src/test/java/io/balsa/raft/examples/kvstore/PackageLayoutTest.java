@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore;
 
+import org.junit.jupiter.api.Tag;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Each subpackage may use only the packages listed for it, and never the root package. */
+@Tag("long")
 final class PackageLayoutTest {
 
     @Test

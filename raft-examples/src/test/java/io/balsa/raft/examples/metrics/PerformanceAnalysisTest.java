@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.metrics;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("PerformanceAnalysisTest: The performance analysis")
 @Timeout(60)
+@Tag("long")
 class PerformanceAnalysisTest {
 
     @TempDir
@@ -31,7 +33,7 @@ class PerformanceAnalysisTest {
             RaftNode node = nodes.start(nodes.builder(1, 1)
                     .events(EventLogConfig.json(EventLevel.DEBUG, log).create()));
             // The leader appends a membership entry by itself, which must not fall into the measured interval.
-            await().atMost(Duration.ofSeconds(30)).until(() -> node.status().membershipIndex() > 0);
+            await().until(() -> node.status().membershipIndex() > 0);
             long first = node.propose(new byte[1]).get(30, TimeUnit.SECONDS).index();
             await().until(() -> node.status().commitIndex() >= first);
             PerformanceAnalysis analysis = new PerformanceAnalysis(node);

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.pages;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftConfig;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares each row of the page with the builder that takes the setting. */
 @DisplayName("ConfigurationPageTest: docs/reference/configuration.md")
+@Tag("long")
 class ConfigurationPageTest {
 
     private static final Path PAGE = Path.of("..", "docs", "reference", "configuration.md");

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.pages;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Applied;
@@ -29,6 +30,7 @@ import org.slf4j.MDC;
 
 @DisplayName("TracingSnippetsTest: The section on tracing in docs/operating/observability.md")
 @Timeout(60)
+@Tag("long")
 class TracingSnippetsTest {
 
     private static final String PAGE = "operating/observability.md";

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.production;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -67,16 +68,16 @@ class NumberServiceTest {
                             .replace("authority.pem", certificates.authorities().toString()),
                     "--explicit-bootstrap");
         }
-        await().atMost(Duration.ofMinutes(1))
+        await()
                 .ignoreExceptions()
                 .until(() -> get(1, "/health").body().contains("AWAITS_BOOTSTRAP"));
-        await().atMost(Duration.ofMinutes(1)).until(() -> post(HttpRequest.newBuilder(uri(1, "/bootstrap"))) == 200);
+        await().until(() -> post(HttpRequest.newBuilder(uri(1, "/bootstrap"))) == 200);
         long first = number(1);
         assertThat(number(2)).isGreaterThan(first);
-        assertThat(get(3, "/health").statusCode()).isEqualTo(200);
+        await().ignoreExceptions().until(() -> get(3, "/health").statusCode() == 200);
         assertThat(get(3, "/metrics").body()).contains("raft_committed_entries_total");
 
-        int leader = leader();
+        int leader = await().ignoreExceptions().until(this::leader, id -> id > 0);
         long last = number(leader);
         servers.get(leader - 1).terminate();
         assertThat(servers.get(leader - 1).exitCode()).isNotEqualTo(1);
@@ -124,6 +125,7 @@ class NumberServiceTest {
                 .replace("\"id\": 1,", "\"id\": " + id + ",")
                 .replace("\"listen\": \"127.0.0.1:7001\"", "\"listen\": \"127.0.0.1:" + ports.get(id - 1) + "\"")
                 .replace("127.0.0.1:8001", "127.0.0.1:" + httpPort(id))
+                .replace("\"electionTimeout\": \"1s\"", "\"electionTimeout\": \"" + Timeouts.ABOVE_PAUSES + "\"")
                 .replace("data/1", "data/" + id)
                 .replace("n1.", "n" + id + ".")
                 .replace("events.json", "events-" + id + ".json");
@@ -149,7 +151,7 @@ class NumberServiceTest {
         HttpRequest request = HttpRequest.newBuilder(uri(id, "/numbers"))
                 .POST(BodyPublishers.noBody())
                 .build();
-        return await().atMost(Duration.ofMinutes(1))
+        return await()
                 .ignoreExceptions()
                 .until(
                         () -> Long.parseLong(

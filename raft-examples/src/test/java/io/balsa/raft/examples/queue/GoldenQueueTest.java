@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.queue;
 
+import org.junit.jupiter.api.Tag;
 import static io.balsa.raft.examples.queue.GoldenQueue.HOUR;
 import static io.balsa.raft.examples.queue.GoldenQueue.run;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that release then gave out the ready jobs. The first has had seven attempts. Never rewrite these files.
  */
 @Timeout(60)
+@Tag("long")
 class GoldenQueueTest {
 
     private static final Path GOLDEN = Path.of("src/test/golden/queue-release-7");

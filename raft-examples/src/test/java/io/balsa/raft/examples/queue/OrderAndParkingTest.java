@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.queue;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.ApplicationLevel;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The rules of application level 3, without a node, so that each test decides which commands share a log time. */
+@Tag("long")
 class OrderAndParkingTest {
 
     private static final int LEASE = 1_000;

@@ -1,5 +1,7 @@
 package io.balsa.raft.examples.queue;
 
+import org.junit.jupiter.api.Tag;
+import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Application level 3 on three nodes. The client has its own copy of the types of level 2, as a worker that was not upgraded does. */
+@Tag("long")
 class ThreeNodeQueueTest {
 
     sealed interface Change {}
@@ -40,7 +43,7 @@ class ThreeNodeQueueTest {
 
     @RegisterExtension
     final RaftCluster<WorkQueue> cluster =
-            RaftCluster.of(3, WorkQueue::new).customize(node -> node.applicationLevels(1, 3));
+            RaftCluster.of(3, WorkQueue::new).config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES)).customize(node -> node.applicationLevels(1, 3));
 
     private final TypedClient<Change, Reply, Table, Rows> queue = JacksonCodec.protocol(
                     Change.class, Reply.class, Table.class, Rows.class)
@@ -84,7 +87,7 @@ class ThreeNodeQueueTest {
     }
 
     private void awaitTheEndOfEveryLease() {
-        await().pollInterval(Duration.ofMillis(5))
+        await()
                 .until(() -> cluster.inspect(cluster.leader(), WorkQueue::nextDeadline) == WorkQueue.NO_DEADLINE);
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.queue;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -117,6 +118,7 @@ class WorkQueueTest {
     }
 
     @Test
+    @Tag("long")
     void outboxRepeatsARefusedDelivery() throws IOException {
         List<String> received = new CopyOnWriteArrayList<>();
         Receiver receiver = new Receiver(received::add);

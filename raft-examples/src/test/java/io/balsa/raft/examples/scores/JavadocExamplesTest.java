@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.scores;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Command;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Holds a copy of each example, so that the build compiles it. They have fixed addresses, so no test runs them. */
 @DisplayName("JavadocExamplesTest: The Javadoc of the main types")
+@Tag("long")
 class JavadocExamplesTest {
 
     @Test

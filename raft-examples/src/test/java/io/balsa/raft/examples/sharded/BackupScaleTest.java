@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.sharded;
 
-import static io.balsa.raft.examples.sharded.ShardCluster.eventually;
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -86,7 +86,7 @@ class BackupScaleTest {
     /** Makes every group take a new snapshot for the next backup. */
     private static void writeAll(ShardCluster hosts, int groups, int round) {
         IntStream.range(0, groups).parallel().forEach(group -> hosts.write(group, group + "/" + round + PADDING));
-        eventually().until(() -> hosts.host(1).status().quiescent() == groups);
+        await().until(() -> hosts.host(1).status().quiescent() == groups);
     }
 
     private void assertRestored(int groups, int round) {
@@ -131,7 +131,7 @@ class BackupScaleTest {
     private void killOnceThereIs(Path file, String command) throws IOException {
         ChildProcess process = balsa(command).start(root);
         try (process) {
-            eventually().pollInterval(Duration.ofMillis(1)).until(() -> Files.exists(file));
+            await().pollInterval(Duration.ofMillis(1)).until(() -> Files.exists(file));
         }
         assertThat(process.exitCode()).as("the exit code of a killed process").isEqualTo(ChildProcess.KILLED);
     }

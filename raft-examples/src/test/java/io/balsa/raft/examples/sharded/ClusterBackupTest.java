@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.sharded;
 
-import static io.balsa.raft.examples.sharded.ShardCluster.eventually;
+import static org.awaitility.Awaitility.await;
 import static io.balsa.raft.examples.sharded.ShardCluster.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterBackupTest {
 
     /** Also limits how long the command retries a failing group. */
-    private static final String BRIEFLY = " --timeout 2s";
+    private static final String BRIEFLY = " --timeout 5s";
 
     private ShardCluster hosts;
     private ShardCluster restored;
@@ -228,7 +228,7 @@ class ClusterBackupTest {
     void theSingleGroupCommandsNameTheirGroup() {
         hosts.start(1);
         hosts.createRange(0, 1, 1);
-        eventually().until(() -> hosts.leader(1).status().appliedIndex() > 0);
+        await().until(() -> hosts.leader(1).status().appliedIndex() > 0);
 
         for (String command : List.of("snapshot", "upgrade", "features", "members", "prioritize 1 5")) {
             Result printed = run(0, command + hosts.cluster(1));
@@ -243,7 +243,7 @@ class ClusterBackupTest {
     void aBackupThatNamesNoGroupFailsOnceItLeavesOneOut() {
         hosts.start(1);
         hosts.createRange(0, 0, 1);
-        eventually().until(() -> hosts.leader(0).status().appliedIndex() > 0);
+        await().until(() -> hosts.leader(0).status().appliedIndex() > 0);
         assertThat(run(0, "backup " + directory + "-whole" + hosts.cluster(1)).out())
                 .startsWith("group 0: ");
 
@@ -260,7 +260,7 @@ class ClusterBackupTest {
     void aBackupIsPrivate() throws IOException {
         hosts.start(1);
         hosts.createRange(0, 1, 1);
-        eventually().until(() -> hosts.leader(1).status().appliedIndex() > 0);
+        await().until(() -> hosts.leader(1).status().appliedIndex() > 0);
 
         backup(0, hosts.cluster(1));
 
@@ -281,7 +281,7 @@ class ClusterBackupTest {
     void aStandaloneClusterCountsAsOneGroup() {
         try (RaftNode node = standalone(hosts.data(1), 1);
                 RaftEndpoint endpoint = RaftEndpoint.builder(node).admin().start()) {
-            eventually().until(() -> node.status().isLeader());
+            await().until(() -> node.status().isLeader());
             node.propose("a=alone".getBytes(UTF_8)).join();
             String cluster = " --cluster " + endpoint.uri();
 
@@ -295,7 +295,7 @@ class ClusterBackupTest {
         assertThat(restore(1, "").err()).contains("already exists");
 
         try (RaftNode node = standalone(restored.data(7), 7)) {
-            eventually().until(() -> node.status().isLeader());
+            await().until(() -> node.status().isLeader());
             assertThat(node.query(ReadPolicy.LINEARIZABLE, 0, "a".getBytes(UTF_8))
                             .join())
                     .asString(UTF_8)

@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.sharded;
 
-import static io.balsa.raft.examples.sharded.ShardCluster.eventually;
+import static org.awaitility.Awaitility.await;
 import static io.balsa.raft.examples.sharded.ShardCluster.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -116,7 +116,7 @@ class ClusterUpgradeTest {
                 .contains("application levels 1 to 2");
         assertThat(applicationLevels(4)).containsExactly(2, 2, 1, 1);
 
-        eventually().until(() -> hosts.host(2).status().quiescent() == 2);
+        await().until(() -> hosts.host(2).status().quiescent() == 2);
         assertThat(run(0, "status" + hosts.cluster(1, 2)).out()).contains("levels", " 7/1,7/2");
         assertThat(run(0, "group list" + hosts.cluster(1, 2)).out()).contains(" 7/2  [1, 2]", " 7/1  [1]");
         assertThat(run(0, "doctor" + hosts.cluster(1, 2)).out())

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.sharded;
 
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftHost;
@@ -101,7 +102,7 @@ class ExplicitBootstrapTest {
         cluster.stop(4);
         cluster.write(7, "kept");
         long committed = cluster.leader(7).status().commitIndex();
-        ShardCluster.eventually().until(() -> cluster.host(5).group(7).status().appliedIndex() >= committed);
+        await().until(() -> cluster.host(5).group(7).status().appliedIndex() >= committed);
         loseDisksOfVoters();
         start(1, 2, 3, 4);
         createReplicas(7, 1, 2); // as start-up code would

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.sharded;
 
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftHealth.Kind;
@@ -57,12 +58,12 @@ class HostDirectoryRecoveryTest {
             cluster.stop(3);
             copy(cluster.data(3), elsewhere.data(3));
             elsewhere.start(3);
-            ShardCluster.eventually()
+            await()
                     .until(() -> elsewhere.host(3).group(0).status().term() > 0);
 
             cluster.start(3);
 
-            ShardCluster.eventually()
+            await()
                     .until(() -> Stream.of(cluster.host(1), cluster.host(2), elsewhere.host(3))
                             .allMatch(host -> host.health().has(Kind.DUPLICATE_ID)));
             cluster.eventually(28, "doctor", "two processes have the id 3");

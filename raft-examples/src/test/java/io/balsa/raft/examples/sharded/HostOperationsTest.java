@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.sharded;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -39,7 +40,7 @@ class HostOperationsTest {
     void scaleTimeouts() {
         cluster.patience = PATIENCE;
         cluster.config
-                .electionTimeout(Duration.ofMillis(600 + GROUPS / 2))
+                .electionTimeout(Timeouts.ABOVE_PAUSES.plusMillis(GROUPS / 2))
                 .heartbeatInterval(Duration.ofMillis(50 + GROUPS / 20));
     }
 
@@ -196,12 +197,12 @@ class HostOperationsTest {
         cluster.balsa(0, "group restart 0 --host " + other);
 
         assertThat(repeated).contains("already done");
-        await().atMost(PATIENCE).until(() -> stream.readAllBytes().length > 0);
+        await().until(() -> stream.readAllBytes().length > 0);
     }
 
     private void inspectsWithoutWaking() {
         cluster.eventually(0, "doctor", "HEALTHY: all 3", 1);
-        await().atMost(PATIENCE).until(() -> cluster.host(1).status().quiescent() == GROUPS);
+        await().until(() -> cluster.host(1).status().quiescent() == GROUPS);
 
         assertThat(cluster.balsa(0, "status", 1)).hasLineCount(4).contains("quiescent", " " + GROUPS + " ");
         assertThat(cluster.balsa(0, "doctor --json", 1)).hasSizeLessThan(5000);

@@ -39,7 +39,7 @@ class LostDisksTest {
     @Test
     void neitherTheToolsNorStartUpCodeBootstrapOverTheSurvivor() {
         cluster.wipe(2, 3);
-        await().atMost(cluster.patience).until(() -> cluster.host(1).status().leaderless() == GROUPS);
+        await().until(() -> cluster.host(1).status().leaderless() == GROUPS);
 
         for (String command : List.of(
                 "group create 0-2 --hosts 1,2,3",
@@ -53,7 +53,7 @@ class LostDisksTest {
         List<Member> members = List.of(cluster.member(1), cluster.member(2), cluster.member(3));
         cluster.host(2).create(0, members).join();
         cluster.host(3).create(0, members).join();
-        await().atMost(cluster.patience)
+        await()
                 .until(() -> cluster.host(2).health().has(RaftHealth.Kind.CANNOT_VOTE)
                         || cluster.host(3).health().has(RaftHealth.Kind.CANNOT_VOTE));
 
@@ -83,7 +83,7 @@ class LostDisksTest {
         cluster.withEmptyStore(1, () -> {
             cluster.wipe(2, 3);
             List.of(1, 2, 3).forEach(id -> cluster.host(id).create(0, members).join());
-            await().atMost(cluster.patience)
+            await()
                     .until(() -> Stream.of(2, 3)
                             .allMatch(
                                     id -> cluster.host(id).group(0).historyId().isPresent()));
@@ -121,7 +121,7 @@ class LostDisksTest {
         cluster.host(1).group(0).readIndex().join();
         cluster.stop(2, 3);
         cluster.restartWithoutCommitRecords(1);
-        await().atMost(cluster.patience)
+        await()
                 .until(() -> cluster.host(1).group(0).status().appliedIndex() > 0);
 
         String one = cluster.balsa(0, "backup --local --group 0 " + directory.resolve("one"));

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.sharded;
 
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftHealth;
@@ -81,12 +82,12 @@ class RolledBackHostsTest {
 
         restore(backup);
 
-        ShardCluster.eventually()
+        await()
                 .until(
                         () -> cluster.host(1).health(),
                         health -> health.has(RaftHealth.Kind.FOREIGN_HISTORY) && !health.ready());
         cluster.stop(2);
-        ShardCluster.eventually().until(() -> cluster.host(1).health().ready());
+        await().until(() -> cluster.host(1).health().ready());
     }
 
     private void restore(Path backup) throws IOException {

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.sharded;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -60,13 +61,9 @@ final class ShardCluster implements AutoCloseable {
 
     static RaftConfig.Builder quick() {
         return RaftConfig.builder()
-                .electionTimeout(Duration.ofMillis(600))
+                .electionTimeout(Timeouts.ABOVE_PAUSES)
                 .heartbeatInterval(Duration.ofMillis(50))
                 .transferOnClose(false);
-    }
-
-    static ConditionFactory eventually() {
-        return await().atMost(Duration.ofSeconds(60)).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(20));
     }
 
     Path data(int id) {
@@ -172,7 +169,7 @@ final class ShardCluster implements AutoCloseable {
     }
 
     RaftNode leader(int group) {
-        return eventually()
+        return await()
                 .until(
                         () -> servers.values().stream()
                                 .filter(server -> server.host().groups().contains(group))
@@ -185,7 +182,7 @@ final class ShardCluster implements AutoCloseable {
     }
 
     void write(int group, String value) {
-        eventually()
+        await()
                 .ignoreExceptions()
                 .until(() ->
                         leader(group).propose(("a=" + value).getBytes(UTF_8)).join() != null);
@@ -213,7 +210,7 @@ final class ShardCluster implements AutoCloseable {
                     .toList()
                     .forEach(write -> write.join());
         }
-        await().atMost(patience)
+        await()
                 .until(() -> Arrays.stream(ids).allMatch(id -> host(id).status().quiescent() == groups));
     }
 
@@ -236,7 +233,7 @@ final class ShardCluster implements AutoCloseable {
     }
 
     void eventually(int exitCode, String command, String expected, int... seeds) {
-        await().atMost(patience)
+        await()
                 .untilAsserted(() -> assertThat(balsa(exitCode, command, seeds)).contains(expected));
     }
 

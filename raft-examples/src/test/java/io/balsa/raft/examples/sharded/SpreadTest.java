@@ -72,7 +72,7 @@ class SpreadTest {
         assertThat(cluster.balsa(1, "host spread --add " + cluster.members(5))).contains("host 5 does not answer");
         assertThat(cluster.balsa(2, "host spread --empty 4 --add " + cluster.members(4)))
                 .contains("both");
-        assertThat(cluster.balsa(1, "host spread --timeout 1s --add 4=" + cluster.peer(5)))
+        assertThat(cluster.balsa(1, "host spread --timeout 5s --add 4=" + cluster.peer(5)))
                 .contains("does not reach host 4", "1 moves");
 
         cluster.eventually(0, "doctor", "HEALTHY");

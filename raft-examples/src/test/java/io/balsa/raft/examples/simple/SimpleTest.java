@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.simple;
 
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.Examples;
@@ -40,6 +41,7 @@ class SimpleTest {
 
     @Test
     @DisplayName("becomes the leader if it has no peers, and applies ten keys")
+    @Tag("long")
     void runsAlone() throws Exception {
         ChildProcess single = start("1", Examples.freePorts(1).get(0));
 
@@ -63,12 +65,13 @@ class SimpleTest {
         servers.remove(leader - 1).kill();
         servers.forEach(server -> server.awaitLines(20, "applied"));
 
-        assertThat(leaderAccordingTo(servers.get(0))).isNotEqualTo(leader);
+        await().until(() -> leaderAccordingTo(servers.get(0)) != leader);
         start(argumentsOf(leader, ports)).awaitLines(20, "applied");
     }
 
     @Test
     @DisplayName("prints its usage if the arguments are invalid")
+    @Tag("long")
     void printsUsage() throws Exception {
         ChildProcess wrong = start("3", "8003", "8001");
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.tutorial;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,10 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the recipes of the tables guide on a cluster. */
+@Tag("long")
 class FileSizesTest {
 
     @RegisterExtension
-    final RaftCluster<FileSizes> cluster = RaftCluster.of(3, FileSizes::new);
+    final RaftCluster<FileSizes> cluster = RaftCluster.of(3, FileSizes::new).config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
     private final TypedClient<Change, Boolean, String, Long> client = FileSizes.PROTOCOL.client(cluster);
 
@@ -49,7 +51,6 @@ class FileSizesTest {
     }
 
     @Test
-    @Tag("long")
     void failedMovesPassTheSimulator() {
         Simulation.of(FileSizes::new)
                 .commands(random -> FileSizes.PROTOCOL

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.tutorial;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the opening examples of the guides that continue from the tutorial. */
+@Tag("long")
 class GuideExamplesTest {
 
     private final String address = "127.0.0.1:0";

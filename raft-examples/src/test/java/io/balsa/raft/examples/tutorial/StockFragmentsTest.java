@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.tutorial;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class StockFragmentsTest {
 
     @RegisterExtension
-    final RaftCluster<Stock> cluster = RaftCluster.of(3, Stock::new);
+    final RaftCluster<Stock> cluster = RaftCluster.of(3, Stock::new).config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
     @Test
     void theSessionAddsTheApplesOnce() {

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.tutorial;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static io.balsa.raft.ApplicationLevel.callAt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the guide's state machines with the features that save, restore and compare a state. */
+@Tag("long")
 class TablesGuideTest {
 
     private static final String ANY_PORT = "127.0.0.1:0";
@@ -132,7 +134,6 @@ class TablesGuideTest {
     }
 
     @Test
-    @Tag("long")
     void timedTablesPassTheSimulator() {
         Simulation.of(Reservations::new)
                 .commands(random -> Reservations.PROTOCOL
@@ -212,7 +213,7 @@ class TablesGuideTest {
 
         @RegisterExtension
         final RaftCluster<MigratingStock> cluster =
-                RaftCluster.of(3, MigratingStock::new).customize(builder -> builder.applicationLevels(1, 2));
+                RaftCluster.of(3, MigratingStock::new).config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES)).customize(builder -> builder.applicationLevels(1, 2));
 
         @Test
         void migrationThatEmptiesItsMapInPlaceLosesNoCount() {
@@ -232,16 +233,15 @@ class TablesGuideTest {
     }
 
     @Nested
-    @Tag("long")
     class WithTheOperatorsTool {
 
         @RegisterExtension
-        final RaftCluster<Orders> cluster = RaftCluster.byId(3, id -> new Orders() {
+        final RaftCluster<Orders> cluster = RaftCluster.<Orders>byId(3, id -> new Orders() {
             @Override
             protected Long execute(Order order) {
                 return super.execute(id == 3 && order.cents() == 0 ? ORDER : order);
             }
-        });
+        }).config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
         private final List<RaftEndpoint> endpoints = new ArrayList<>();
 

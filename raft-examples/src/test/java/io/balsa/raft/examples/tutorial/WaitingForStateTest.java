@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs {@code await} and {@code follow} on each kind of channel. */
+@Tag("long")
 class WaitingForStateTest {
 
     private static final Protocol<Long, Long, String, Long> PROTOCOL =
@@ -142,7 +143,6 @@ class WaitingForStateTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
     void cancellationLeavesNoReadOnTheNode(Channel channel) {
         var following = client(channel).follow("cancelled", seen::add);
         await().until(() -> queries.size() >= 2);

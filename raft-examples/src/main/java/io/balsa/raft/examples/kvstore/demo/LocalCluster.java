@@ -101,7 +101,7 @@ public final class LocalCluster implements AutoCloseable {
         List<URI> free = freeAddresses(2 * size);
         raft.addAll(free.subList(0, size));
         clients.addAll(free.subList(size, 2 * size));
-        prober = new KvClient(clients, Duration.ofSeconds(2), KvClient.UnknownOutcome.FAIL);
+        prober = new KvClient(clients, Duration.ofSeconds(5), KvClient.UnknownOutcome.FAIL);
     }
 
     private LocalCluster(LocalCluster other, Options options) {

@@ -85,7 +85,7 @@ class AdminCommandsTest {
                             .out())
                     .contains(cluster.raftAddress(id).toString());
         }
-        await().atMost(PATIENCE)
+        await()
                 .untilAsserted(() -> assertThat(run("doctor").out()).startsWith("HEALTHY"));
     }
 
@@ -94,13 +94,13 @@ class AdminCommandsTest {
     void activatesFeatureLevels() {
         String latest = "active: library level " + Levels.LATEST_LIBRARY;
 
-        await().atMost(PATIENCE)
+        await()
                 .untilAsserted(
                         () -> assertThat(run("features", "activate").out()).startsWith(latest));
         assertThat(run("features", "activate", "--library", "1").err()).contains("LEVEL_BELOW_ACTIVE");
 
         cluster.stop(3);
-        await().atMost(PATIENCE)
+        await()
                 .untilAsserted(() -> assertThat(run("features").out())
                         .contains(latest, "history: ", "node 2 supports", "node 3 did not report"));
     }

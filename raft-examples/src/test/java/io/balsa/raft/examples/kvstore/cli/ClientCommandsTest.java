@@ -34,10 +34,6 @@ import tools.jackson.databind.JsonNode;
 @Tag("long")
 class ClientCommandsTest extends FakeServerFixture {
 
-    ClientCommandsTest() {
-        super(Duration.ofSeconds(5));
-    }
-
     @Test
     @DisplayName("print the store's replies as text")
     void printText() throws IOException {

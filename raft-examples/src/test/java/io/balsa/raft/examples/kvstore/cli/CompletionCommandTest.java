@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("CompletionCommandTest: The completion script")
+@Tag("long")
 class CompletionCommandTest {
 
     @TempDir

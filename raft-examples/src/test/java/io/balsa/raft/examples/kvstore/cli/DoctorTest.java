@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore.cli;
 
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Command;
@@ -78,9 +79,10 @@ class DoctorTest {
 
     /** Repeats the command until it reports this finding, because the cluster needs a moment to notice a fault. */
     private void awaitFinding(Finding finding, String words) {
-        boolean found = LocalCluster.await(PATIENCE, () -> ask() == finding.exitCode());
-        assertThat(found).as("%s, but was: %s", finding, out).isTrue();
-        assertThat(out.toString()).contains(finding.name()).contains(words);
+        await().untilAsserted(() -> {
+            assertThat(ask()).as(out::toString).isEqualTo(finding.exitCode());
+            assertThat(out.toString()).contains(finding.name()).contains(words);
+        });
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftNode;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 @DisplayName("EventsCommandTest: kvstore events")
+@Tag("long")
 class EventsCommandTest {
 
     private final StringWriter out = new StringWriter();

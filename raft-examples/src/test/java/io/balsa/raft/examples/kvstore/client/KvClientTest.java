@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore.client;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
@@ -93,10 +94,12 @@ class KvClientTest {
         Scripted second = serve();
         first.fallback = "307 " + second.uri;
         second.fallback = "307 " + first.uri;
-        KvClient client = new KvClient(List.of(first.uri, second.uri), Duration.ofSeconds(2), UnknownOutcome.FAIL);
+        KvClient client = new KvClient(List.of(first.uri, second.uri), Timeouts.ABOVE_PAUSES, UnknownOutcome.FAIL);
 
-        assertThatClientFails(() -> client.put("k", VALUE), Outcome.NOT_APPLIED)
-                .hasMessageContaining("at the redirect limit or deadline");
+        // A write's outcome would be unknown if the deadline fell within its last attempt.
+        assertThatClientFails(() -> client.get("k"), Outcome.NOT_APPLIED).hasMessageContaining("within 5000 ms");
+
+        assertThat(second.seen).isNotEmpty();
         assertThat(first.seen.size() + second.seen.size()).isLessThan(300);
     }
 
@@ -134,7 +137,7 @@ class KvClientTest {
     void remembersUnknownAttempts() throws Exception {
         Scripted server = serve("504");
         server.fallback = "503";
-        KvClient client = new KvClient(List.of(server.uri), Duration.ofMillis(300), UnknownOutcome.RETRY);
+        KvClient client = new KvClient(List.of(server.uri), Timeouts.ABOVE_PAUSES, UnknownOutcome.RETRY);
 
         assertThatClientFails(() -> client.put("k", VALUE), Outcome.UNKNOWN);
     }

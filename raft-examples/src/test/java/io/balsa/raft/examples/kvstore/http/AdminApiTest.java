@@ -34,10 +34,6 @@ class AdminApiTest extends FakeServerFixture {
 
     private static final MembershipChange NO_CHANGE = MembershipChange.begin();
 
-    AdminApiTest() {
-        super(Duration.ofMillis(300));
-    }
-
     @Test
     @DisplayName("lists the members and their status")
     void listsMembers() throws Exception {

@@ -30,11 +30,7 @@ public abstract class FakeServerFixture {
     @TempDir
     protected Path directory;
 
-    private final Duration requestDeadline;
-
-    protected FakeServerFixture(Duration requestDeadline) {
-        this.requestDeadline = requestDeadline;
-    }
+    private Duration requestDeadline = Duration.ofMinutes(1);
 
     @BeforeEach
     protected final void serve() throws IOException {
@@ -45,6 +41,14 @@ public abstract class FakeServerFixture {
     @AfterEach
     protected final void stop() {
         server.close();
+    }
+
+    /** Restarts the server on a node that completes nothing. Every request then ends at its deadline, so that can be short. */
+    final void serveAHangingNode() throws IOException {
+        stop();
+        node.hang();
+        requestDeadline = Duration.ofMillis(20);
+        serve();
     }
 
     KvHttpServer bind() throws IOException {

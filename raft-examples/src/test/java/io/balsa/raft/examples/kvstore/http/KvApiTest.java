@@ -37,10 +37,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class KvApiTest extends FakeServerFixture {
 
-    KvApiTest() {
-        super(Duration.ofMillis(300));
-    }
-
     @Test
     @DisplayName("stores and returns arbitrary bytes")
     void putsAndGets() throws Exception {
@@ -215,7 +211,7 @@ class KvApiTest extends FakeServerFixture {
     @Test
     @DisplayName("stops waiting at its deadline, with 504 for a write and 503 for a read")
     void enforcesItsDeadline() throws Exception {
-        node.hang();
+        serveAHangingNode();
 
         assertThat(text(send("PUT", "/kv/a", new byte[] {1}))).isEqualTo("{\"outcome\":\"unknown\"}");
         assertThat(send("GET", "/kv/a").statusCode()).isEqualTo(503);

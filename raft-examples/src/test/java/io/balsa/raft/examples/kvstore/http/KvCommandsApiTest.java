@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore.http;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -30,10 +31,6 @@ import tools.jackson.databind.JsonNode;
 class KvCommandsApiTest extends FakeServerFixture {
 
     private static final long LATER = 1L << 50;
-
-    KvCommandsApiTest() {
-        super(Duration.ofSeconds(5));
-    }
 
     @Test
     @DisplayName("increment by 1 or by a given amount, and reply 409 if the value is not a number")
@@ -189,6 +186,7 @@ class KvCommandsApiTest extends FakeServerFixture {
 
     @Test
     @DisplayName("end a page when it grows too large or has examined too many keys")
+    @Tag("long")
     void boundsPages() throws Exception {
         byte[] big = new byte[KvCodec.MAX_VALUE_BYTES];
         for (String key : List.of("a", "b")) {

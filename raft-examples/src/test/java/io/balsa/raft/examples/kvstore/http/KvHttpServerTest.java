@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore.http;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,13 +28,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("KvHttpServerTest: The HTTP server")
+@Tag("long")
 class KvHttpServerTest extends FakeServerFixture {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-
-    KvHttpServerTest() {
-        super(Duration.ofMillis(200));
-    }
 
     @Override
     KvHttpServer bind() throws IOException {
@@ -73,15 +71,17 @@ class KvHttpServerTest extends FakeServerFixture {
     @DisplayName("refuses request bodies while its memory budget is used up, and accepts them again afterwards")
     void boundsBodies() throws IOException {
         server.close();
-        server = KvHttpServer.bind(Endpoint.parse("127.0.0.1:0"), new ClientSecurity(), PATIENCE, 1000);
+        Capacity capacity = new Capacity(PATIENCE, 1000);
+        server = new KvHttpServer(Endpoint.parse("127.0.0.1:0"), new ClientSecurity(), capacity, 1000);
         serveOn(server);
         try (Socket first = connect("PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 999\r\n\r\nx")) {
-            await().atMost(PATIENCE).until(() -> put("yy").startsWith("HTTP/1.1 503"));
+            await().until(() -> capacity.bodyBytes.availablePermits() == 1);
+            assertThat(put("yy")).startsWith("HTTP/1.1 503");
             assertThat(put("z")).startsWith("HTTP/1.1 200");
             assertThat(first.isConnected()).isTrue();
         }
 
-        await().atMost(PATIENCE).until(() -> put("yy").startsWith("HTTP/1.1 200"));
+        await().until(() -> put("yy").startsWith("HTTP/1.1 200"));
         assertThat(put("y".repeat(1001))).startsWith("HTTP/1.1 503").containsIgnoringCase("Retry-After: 1");
     }
 
@@ -97,7 +97,7 @@ class KvHttpServerTest extends FakeServerFixture {
         for (int i = 0; i < Capacity.WORKERS + 20; i++) {
             uploads.add(connect(start));
         }
-        await().atMost(PATIENCE).until(() -> capacity.bodyBytes.availablePermits() == 0);
+        await().until(() -> capacity.bodyBytes.availablePermits() == 0);
         assertThat(exchange("GET /size HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 200");
 
         for (Socket upload : uploads) {
@@ -125,7 +125,7 @@ class KvHttpServerTest extends FakeServerFixture {
         try (Socket idle = connect("GET /size HTTP/1.1\r\n\r\n")) {
             idle.setSoTimeout((int) PATIENCE.toMillis());
             assertThat(idle.getInputStream().read()).isEqualTo('H');
-            await().atMost(PATIENCE).ignoreExceptions().until(() -> put("x").startsWith("HTTP/1.1 200"));
+            await().ignoreExceptions().until(() -> put("x").startsWith("HTTP/1.1 200"));
             assertThat(idle.getInputStream().readAllBytes())
                     .as("the response up to the close")
                     .isNotEmpty();
@@ -143,7 +143,7 @@ class KvHttpServerTest extends FakeServerFixture {
     @Test
     @DisplayName("keeps no connection open for a client that left before its response")
     void leaksNoConnections() throws Exception {
-        node.hang();
+        serveAHangingNode();
         long before = openFiles();
 
         for (int i = 0; i < 100; i++) {
@@ -152,7 +152,7 @@ class KvHttpServerTest extends FakeServerFixture {
             connect("PUT /kv/a HTTP/1.1\r\nHost").close();
         }
 
-        await().atMost(PATIENCE).until(() -> openFiles() < before + 50);
+        await().until(() -> openFiles() < before + 50);
     }
 
     @Test

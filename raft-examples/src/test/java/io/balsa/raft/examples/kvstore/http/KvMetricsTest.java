@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore.http;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("KvMetricsTest: kvstore's metrics")
+@Tag("long")
 class KvMetricsTest {
 
     @Test

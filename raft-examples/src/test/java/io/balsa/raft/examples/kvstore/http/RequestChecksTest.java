@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore.http;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.NotLeaderException;
@@ -18,11 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("RequestChecksTest: The checks on HTTP requests")
+@Tag("long")
 class RequestChecksTest extends FakeServerFixture {
-
-    RequestChecksTest() {
-        super(Duration.ofMillis(20));
-    }
 
     @ParameterizedTest(name = "{0} {1}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -91,7 +89,7 @@ class RequestChecksTest extends FakeServerFixture {
     @Test
     @DisplayName("cancel reads and writes that time out")
     void cancelRequestsThatTimeOut() throws IOException {
-        node.hang();
+        serveAHangingNode();
 
         assertThat(send("GET /kv/a?minIndex=1000000", "")).startsWith("HTTP/1.1 503");
         assertThat(send("PUT /kv/a", "v")).startsWith("HTTP/1.1 504");

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore.server;
 
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.event.EventLogConfig;
 import io.balsa.raft.examples.kvstore.Relay;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
@@ -64,7 +65,7 @@ public final class InProcessCluster implements AutoCloseable {
                         hostPort(raft, id), hostPort(clients, id), new PeerSecurity(), new ClientSecurity()),
                 data,
                 new ServerSettings.Timing(
-                        Duration.ofMillis(600), Duration.ofMillis(60), Duration.ZERO, Optional.empty()),
+                        Timeouts.ABOVE_PAUSES, Duration.ofMillis(60), Duration.ZERO, Optional.empty()),
                 new ServerSettings.SnapshotSettings(
                         OptionalLong.of(0), OptionalLong.of(0), OptionalLong.of(0), Optional.empty()),
                 new ServerSettings.Serving(false, true, true),

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore.server;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -40,6 +41,7 @@ import picocli.CommandLine;
 
 @DisplayName("ServerOptionsTest: A kvstore server")
 @Timeout(60)
+@Tag("long")
 class ServerOptionsTest {
 
     private static final String PEERS = "1=http://127.0.0.1:1"; // a sole member has no peer to connect to
@@ -51,7 +53,6 @@ class ServerOptionsTest {
     private Path directory;
 
     @Test
-    @Tag("long")
     @DisplayName(
             "with --http-access requires the matching right for each route, and serves the health probes to anyone")
     void checksRights() throws Exception {
@@ -151,7 +152,6 @@ class ServerOptionsTest {
     }
 
     @Test
-    @Tag("long")
     @DisplayName("with TLS grants rights to a client certificate")
     void servesTls() throws Exception {
         Certificates certificates = new Certificates(directory);
@@ -235,7 +235,7 @@ class ServerOptionsTest {
                         CommandLine.populateCommand(new ClientSecurity(), options)),
                 directory.resolve("data"),
                 new ServerSettings.Timing(
-                        Duration.ofMillis(600), Duration.ofMillis(60), Duration.ZERO, Optional.empty()),
+                        Timeouts.ABOVE_PAUSES, Duration.ofMillis(60), Duration.ZERO, Optional.empty()),
                 new ServerSettings.SnapshotSettings(
                         OptionalLong.of(0), OptionalLong.of(0), OptionalLong.of(0), Optional.empty()),
                 new ServerSettings.Serving(false, false, true),

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore.server;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
@@ -21,6 +22,7 @@ import tools.jackson.databind.JsonNode;
 
 @DisplayName("ServerPageTest: A server's live page")
 @Timeout(120)
+@Tag("long")
 class ServerPageTest {
 
     @TempDir
@@ -42,9 +44,9 @@ class ServerPageTest {
                 assertThat(leader).isBetween(1L, 3L);
                 assertThat(self.path("term").asLong()).isPositive();
 
-                JsonNode other = watcher.next(json -> isNode(json, leader == 1 ? 2 : leader)
-                        && !json.path("source").asString().equals("silent"));
-                assertThat(other.path("role").asString()).isEqualTo(leader == 1 ? "follower" : "leader");
+                watcher.next(json -> isNode(json, leader == 1 ? 2 : leader)
+                        && !json.path("source").asString().equals("silent")
+                        && json.path("role").asString().equals(leader == 1 ? "follower" : "leader"));
                 if (leader != 1) { // the leader has announced its client address, so the page can poll it
                     watcher.next(
                             json -> isNode(json, leader) && json.path("commit").asLong(0) >= index);

@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore.state;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -111,6 +112,7 @@ class KvCodecTest {
 
     @Test
     @DisplayName("either refuses corrupt bytes or decodes them as a command")
+    @Tag("long")
     void corruptBytesAreRefusedOrDecoded() {
         SplittableRandom random = new SplittableRandom(7);
         byte[] whole = KvCodec.encode(

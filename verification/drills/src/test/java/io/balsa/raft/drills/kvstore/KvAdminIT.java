@@ -1,5 +1,6 @@
 package io.balsa.raft.drills.kvstore;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cli.common.ExitCode;
@@ -23,10 +24,8 @@ import tools.jackson.databind.JsonNode;
 @DisplayName("KvAdminIT: kvstore.jar's operator commands")
 class KvAdminIT extends ProcessClusterFixture {
 
-    private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
-
     private void start(int founders, int slots) throws Exception {
-        LocalCluster.Options options = LocalCluster.Options.of(founders, ELECTION_TIMEOUT)
+        LocalCluster.Options options = LocalCluster.Options.of(founders, Timeouts.ABOVE_PAUSES)
                 .withSlots(slots)
                 .withExtras("--snapshot-trailing", "0", "--lease-reads");
         create(options);

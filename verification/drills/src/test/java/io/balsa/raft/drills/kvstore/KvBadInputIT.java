@@ -1,5 +1,6 @@
 package io.balsa.raft.drills.kvstore;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
@@ -38,7 +39,7 @@ class KvBadInputIT {
 
     @BeforeAll
     static void bootstrap() throws IOException {
-        try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 1, Duration.ofMillis(300))) {
+        try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 1, Timeouts.ABOVE_PAUSES)) {
             cluster.startAll();
             new KvClient(cluster.clients(), Duration.ofSeconds(20), KvClient.UnknownOutcome.FAIL)
                     .put("k", new byte[] {1});
@@ -86,7 +87,7 @@ class KvBadInputIT {
     @Test
     @DisplayName("a directory that a running server has locked")
     void lockedDirectory() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 1, Duration.ofMillis(300))) {
+        try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 1, Timeouts.ABOVE_PAUSES)) {
             cluster.startAll();
 
             Result run = Jar.run(directory, arguments().toArray(String[]::new));
@@ -147,7 +148,7 @@ class KvBadInputIT {
                 "--data",
                 data.toString(),
                 "--election-timeout",
-                "300ms",
+                "5s",
                 "--stop-with-stdin");
     }
 

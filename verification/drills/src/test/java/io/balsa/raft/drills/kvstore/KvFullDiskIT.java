@@ -1,5 +1,6 @@
 package io.balsa.raft.drills.kvstore;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -44,7 +45,7 @@ class KvFullDiskIT extends ProcessClusterFixture {
 
     @BeforeEach
     void start() throws Exception {
-        create(LocalCluster.Options.of(3, Duration.ofMillis(800)));
+        create(LocalCluster.Options.of(3, Timeouts.ABOVE_PAUSES));
         for (long id : ALL) {
             Path data = Files.createDirectories(cluster.dataOf(id));
             boolean mounts = run("mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", data.toString());

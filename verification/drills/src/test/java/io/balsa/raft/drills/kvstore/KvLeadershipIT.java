@@ -1,5 +1,6 @@
 package io.balsa.raft.drills.kvstore;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,10 +25,9 @@ class KvLeadershipIT extends ProcessClusterFixture {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(800);
     private static final List<Long> ALL = List.of(1L, 2L, 3L);
 
-    @BeforeEach
-    void start() throws IOException {
+    private void start(Duration electionTimeout) throws IOException {
         LocalCluster.Options options =
-                LocalCluster.Options.of(3, ELECTION_TIMEOUT).withProgram(StallingDiskMain.class.getName());
+                LocalCluster.Options.of(3, electionTimeout).withProgram(StallingDiskMain.class.getName());
         String classPath = Jar.withTestClasses();
         create(classPath, options);
         cluster.startAll();
@@ -37,6 +37,7 @@ class KvLeadershipIT extends ProcessClusterFixture {
     @Test
     @DisplayName("transfers leadership to a given server and back under load, and no write is lost")
     void transfersLeadership() throws Exception {
+        start(Timeouts.ABOVE_PAUSES);
         Map<String, String> acknowledged;
         try (WriteLoad load = WriteLoad.start(cluster.clients(), 4)) {
             awaitMore(load);
@@ -63,6 +64,7 @@ class KvLeadershipIT extends ProcessClusterFixture {
     @Test
     @DisplayName("is succeeded by the server with the highest priority, unless that server is too slow")
     void isSucceededByPriority() throws Exception {
+        start(ELECTION_TIMEOUT);
         long favourite = operator.awaitLeader() % 3 + 1;
         operator.prioritize(favourite, 100);
         int wins = 0;
@@ -100,6 +102,7 @@ class KvLeadershipIT extends ProcessClusterFixture {
     @Test
     @DisplayName("steps down when its disk stalls, although it could still send heartbeats")
     void stepsDownOnAStalledDisk() throws Exception {
+        start(ELECTION_TIMEOUT);
         Map<String, String> acknowledged;
         try (WriteLoad load = WriteLoad.start(cluster.clients(), 4)) {
             awaitMore(load);
@@ -126,6 +129,7 @@ class KvLeadershipIT extends ProcessClusterFixture {
     @Test
     @DisplayName("reports a silent follower and its return, and remains the leader")
     void reportsASilentFollower() throws Exception {
+        start(ELECTION_TIMEOUT);
         long leader = operator.awaitLeader();
         long term = operator.stat(leader, "term");
         long silent = leader % 3 + 1;

@@ -1,5 +1,6 @@
 package io.balsa.raft.drills.kvstore;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.Examples;
@@ -27,7 +28,7 @@ class KvLogIT {
     @Test
     @DisplayName("describes a running server's store without verifying it, and verifies and dumps a stopped server's")
     void inspectsAStore() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 1, Duration.ofMillis(500))) {
+        try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 1, Timeouts.ABOVE_PAUSES)) {
             cluster.startAll();
             KvClient client = new KvClient(cluster.clients(), Duration.ofSeconds(20), KvClient.UnknownOutcome.FAIL);
             client.put("k", "needle".getBytes(StandardCharsets.UTF_8));

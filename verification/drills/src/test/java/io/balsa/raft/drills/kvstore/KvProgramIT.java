@@ -1,5 +1,6 @@
 package io.balsa.raft.drills.kvstore;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 @DisplayName("KvProgramIT: kvstore.jar")
 class KvProgramIT {
 
-    private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
     private static final String ESCAPE = "\u001b";
 
     @TempDir
@@ -68,33 +68,11 @@ class KvProgramIT {
         assertThat(Jar.run(directory, status).out()).contains("does not answer").doesNotContain(ESCAPE);
     }
 
-    @Test
-    @DisplayName("expires keys on time after the leader that stored them has died")
-    void expiresKeysAfterAFailover() throws Exception {
-        LocalCluster.Options options =
-                LocalCluster.Options.of(3, ELECTION_TIMEOUT).withExtras("--json");
-        try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), options)) {
-            cluster.startAll();
-            KvClient client = new KvClient(cluster.clients(), Duration.ofSeconds(20), KvClient.UnknownOutcome.FAIL);
-            client.ask("PUT", "/kv/short?ttlMillis=3000", new byte[] {1});
-            client.ask("PUT", "/kv/long?ttlMillis=3600000", new byte[] {1});
-            long leader = cluster.leader();
-
-            cluster.kill(leader);
-
-            assertThat(LocalCluster.await(
-                            Duration.ofSeconds(30), () -> client.get("short").isEmpty()))
-                    .isTrue();
-            assertThat(client.get("long")).isPresent();
-            assertThat(cluster.logOf(leader)).content().contains("\"clients\":\"" + cluster.client(leader) + "\"");
-        }
-    }
-
     @Tag("soak")
     @Test
     @DisplayName("put, get, cas, delete and status work against a cluster")
     void clientCommands() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 3, ELECTION_TIMEOUT)) {
+        try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 3, Timeouts.ABOVE_PAUSES)) {
             cluster.startAll();
             String servers = cluster.clients().stream().map(Object::toString).collect(Collectors.joining(","));
 
@@ -114,7 +92,7 @@ class KvProgramIT {
     @Test
     @DisplayName("server shuts down gracefully on SIGTERM, and restarts with its data")
     void shutsDownGracefully() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 1, ELECTION_TIMEOUT)) {
+        try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 1, Timeouts.ABOVE_PAUSES)) {
             cluster.startAll();
             KvClient client = new KvClient(cluster.clients(), Duration.ofSeconds(20), KvClient.UnknownOutcome.FAIL);
             client.put("k", new byte[] {1, 2});

@@ -1,5 +1,6 @@
 package io.balsa.raft.drills.kvstore;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cli.BalsaMain;
@@ -51,8 +52,7 @@ class KvSelfManagedIT {
     private static final boolean ODD = SEED % 2 != 0;
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(800);
     private static final List<Long> INITIAL = List.of(1L, 2L, 3L);
-    private static final LocalCluster.Options PLAIN = LocalCluster.Options.of(INITIAL.size(), ELECTION_TIMEOUT)
-            .withExtras("--snapshot-every", "100", "--snapshot-trailing", "20", "--ui");
+    private static final LocalCluster.Options PLAIN = plain(ELECTION_TIMEOUT);
     private static final String[] SELF_MANAGED = {"--self-managed", "--replace-after", "6s", "--remove-after", "15s"};
     private static final int PUTS_PER_STEP = 20;
 
@@ -246,7 +246,7 @@ class KvSelfManagedIT {
     @Tag("long")
     @DisplayName("lets a server that is not an initial member serve, take the place of a removed voter and lead")
     void servesFromAnAdditionalServer() throws IOException {
-        run(PLAIN.withSlots(4).withExtras("--self-managed"), () -> {
+        run(plain(Timeouts.ABOVE_PAUSES).withSlots(4).withExtras("--self-managed"), () -> {
             cluster.start(List.of(1L, 2L, 3L, 4L));
             awaitSettled();
 
@@ -268,6 +268,11 @@ class KvSelfManagedIT {
                 assertThat(peer.path("leader").asLong()).isEqualTo(4);
             }
         });
+    }
+
+    private static LocalCluster.Options plain(Duration electionTimeout) {
+        return LocalCluster.Options.of(INITIAL.size(), electionTimeout)
+                .withExtras("--snapshot-every", "100", "--snapshot-trailing", "20", "--ui");
     }
 
     private void run(LocalCluster.Options options, Executable scenario) throws IOException {

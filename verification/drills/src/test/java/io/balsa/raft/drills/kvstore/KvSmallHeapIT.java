@@ -1,5 +1,6 @@
 package io.balsa.raft.drills.kvstore;
 
+import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
@@ -32,7 +33,7 @@ class KvSmallHeapIT {
     @DisplayName("serves or refuses concurrent requests with large bodies or replies, and keeps running")
     void survivesLargeRequests(@TempDir Path directory) throws IOException {
         LocalCluster.Options options =
-                LocalCluster.Options.of(1, Duration.ofSeconds(3)).withHeap("128m");
+                LocalCluster.Options.of(1, Timeouts.ABOVE_PAUSES).withHeap("128m");
         try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), options)) {
             cluster.startAll();
             KvClient client = new KvClient(cluster.clients(), Duration.ofSeconds(30), KvClient.UnknownOutcome.RETRY);
@@ -57,7 +58,7 @@ class KvSmallHeapIT {
     @DisplayName("also starts with 48 MB, which the JVM takes in a container of 192 MB")
     void startsInASmallContainer(@TempDir Path directory) throws IOException {
         LocalCluster.Options options =
-                LocalCluster.Options.of(1, Duration.ofSeconds(3)).withHeap("48m");
+                LocalCluster.Options.of(1, Timeouts.ABOVE_PAUSES).withHeap("48m");
         try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), options)) {
             cluster.startAll();
             KvClient client = new KvClient(cluster.clients(), Duration.ofSeconds(30), KvClient.UnknownOutcome.RETRY);

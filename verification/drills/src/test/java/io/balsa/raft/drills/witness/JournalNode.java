@@ -34,6 +34,7 @@ import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -89,7 +90,8 @@ final class JournalNode {
             String clientAddress,
             String directory,
             String certificates,
-            long diskBytes) {}
+            long diskBytes,
+            Duration electionTimeout) {}
 
     private final Settings settings;
     private final Journal journal;
@@ -120,7 +122,7 @@ final class JournalNode {
     private JournalNode(Settings settings) throws IOException {
         this.settings = settings;
         Path home = Files.createDirectories(Path.of(settings.directory()));
-        RaftConfig.Builder config = RaftConfig.builder();
+        RaftConfig.Builder config = RaftConfig.builder().electionTimeout(settings.electionTimeout());
         FileStorage.Builder storage = FileStorage.builder(new SmallDisk(home.resolve("raft")));
         if (settings.state() != State.DEFAULTS && settings.state() != State.BACKLOG) {
             SnapshotConfig.Builder snapshots = SnapshotConfig.builder().everyEntries(500);

@@ -1,5 +1,6 @@
 package io.balsa.raft.drills.witness;
 
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.drills.witness.JournalNode.State;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -13,6 +14,7 @@ class WitnessFailoverIT extends WitnessedGroup {
     @DisplayName("lose no write when the leader dies under load, and only the witness has its last entries")
     void onlyWitnessHasTail() throws Exception {
         state = State.TIMED;
+        electionTimeout = Timeouts.ABOVE_PAUSES;
         boot();
         writes.startLoad();
 

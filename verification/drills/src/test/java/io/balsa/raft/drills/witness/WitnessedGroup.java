@@ -72,6 +72,7 @@ abstract class WitnessedGroup {
     // A test sets these before it starts the nodes.
     State state = State.PLAIN;
     boolean explicitBootstrap;
+    Duration electionTimeout = Duration.ofSeconds(1);
     long witnessDiskBytes = Long.MAX_VALUE;
     int witnessHeapMebibytes = HEAP_MEBIBYTES;
     String fullClassPath = System.getProperty("java.class.path");
@@ -140,7 +141,8 @@ abstract class WitnessedGroup {
                 clientAddress(id),
                 dataOf(id).toString(),
                 keys.toString(),
-                role == Role.WITNESS ? witnessDiskBytes : Long.MAX_VALUE);
+                role == Role.WITNESS ? witnessDiskBytes : Long.MAX_VALUE,
+                electionTimeout);
     }
 
     /** Returns the log of a node that must fail to start in this role. */
@@ -321,7 +323,6 @@ abstract class WitnessedGroup {
     private static ConditionFactory patiently(String what) {
         return Awaitility.await(what)
                 .atMost(PATIENCE)
-                .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(100))
                 .pollInSameThread();
     }
