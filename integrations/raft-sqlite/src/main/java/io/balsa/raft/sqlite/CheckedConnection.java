@@ -14,6 +14,7 @@ import io.balsa.raft.sqlite.jdbc.GuardedConnection;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection.Extent;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection.Guard;
 import io.balsa.raft.sqlite.jdbc.LocalFaults;
+import io.balsa.raft.sqlite.jdbc.OwnStatement;
 import io.balsa.raft.sqlite.jdbc.Sql;
 import io.balsa.raft.sqlite.jdbc.SqlStatement;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
@@ -26,9 +27,9 @@ import io.balsa.raft.sqlite.rules.Program;
 import io.balsa.raft.sqlite.rules.Scope;
 import io.balsa.raft.sqlite.rules.SqlRules;
 import java.nio.ByteBuffer;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,8 +104,8 @@ final class CheckedConnection implements AutoCloseable {
     private final SqlRules rules;
     private final ProgramGuard programs;
     private final PageLimit pageLimit;
-    private final PreparedStatement savepoint;
-    private final PreparedStatement release;
+    private final OwnStatement savepoint;
+    private final OwnStatement release;
     private @Nullable SQLException writeFailure;
     private long failingWrites;
     private boolean wantsAutoVacuum;
@@ -126,8 +127,8 @@ final class CheckedConnection implements AutoCloseable {
         rules = new SqlRules(functions.own(), Sqlite.number(db, "PRAGMA foreign_keys") == 1);
         programs = new ProgramGuard(db, strictness, rules);
         pageLimit = new PageLimit(db, strictness);
-        savepoint = db.prepareStatement("SAVEPOINT " + Catalog.OWN_SAVEPOINT);
-        release = db.prepareStatement("RELEASE " + Catalog.OWN_SAVEPOINT);
+        savepoint = new OwnStatement(db, "SAVEPOINT " + Catalog.OWN_SAVEPOINT);
+        release = new OwnStatement(db, "RELEASE " + Catalog.OWN_SAVEPOINT);
         hasVirtualTables = Sqlite.hasRow(db, "SELECT 1 FROM sqlite_schema WHERE type = 'table' AND rootpage = 0");
         functions.replaceRandom(random, this::onRandom);
         if (strictness.isStrict()) {
@@ -234,7 +235,7 @@ final class CheckedConnection implements AutoCloseable {
             db.executeUnguarded("RELEASE balsa_flush");
         }
         if (holdsSavepoint) {
-            Sql.step(release);
+            release.run();
             holdsSavepoint = false;
         }
         if (Call.current().isEntryWith(LibraryFeature.SQL_PROGRAM_CHECKS)) {
@@ -291,7 +292,7 @@ final class CheckedConnection implements AutoCloseable {
     /** Sets the savepoint that {@link #settle} releases. */
     void holdSavepoint() throws SQLException {
         if (!holdsSavepoint) {
-            Sql.step(savepoint);
+            savepoint.run();
             holdsSavepoint = true;
         }
     }
@@ -422,12 +423,12 @@ final class CheckedConnection implements AutoCloseable {
         }
 
         @Override
-        public void bound(@Nullable Object[] parameters) {
+        public void bound(Collection<@Nullable Object> parameters) {
             programs.rowIds().beforeParameters(parameters);
         }
 
         @Override
-        public void startBatch(String sql, @Nullable Object[] parameters) {
+        public void startBatch(String sql, Collection<@Nullable Object> parameters) {
             programs.rowIds().beforeBatch(sql, parameters);
         }
 

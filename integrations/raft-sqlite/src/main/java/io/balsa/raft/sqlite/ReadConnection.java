@@ -173,12 +173,6 @@ final class ReadConnection implements AutoCloseable {
             return ReadConnection.this.admit(sql, extent);
         }
 
-        /** A query that has changed its connection may have ended its transaction. An entry must not depend on what a replica has kept. */
-        @Override
-        public boolean reusesPrograms() {
-            return reusable && Call.current().isBesideState();
-        }
-
         /** An entry or a snapshot may query the database too, and must not depend on a clock. */
         @Override
         public @Nullable QueryTimer timer() {

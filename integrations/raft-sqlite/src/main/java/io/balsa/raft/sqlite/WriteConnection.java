@@ -9,7 +9,7 @@ import io.balsa.raft.sqlite.CheckedConnection.Work;
 import io.balsa.raft.sqlite.guard.Strictness;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection;
 import io.balsa.raft.sqlite.jdbc.LocalFaults;
-import io.balsa.raft.sqlite.jdbc.Sql;
+import io.balsa.raft.sqlite.jdbc.OwnStatement;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
 import io.balsa.raft.sqlite.rules.Hazard;
 import io.balsa.raft.sqlite.rules.Scope;
@@ -48,12 +48,12 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     private final BatchSteps steps = new BatchSteps();
     private CheckedConnection checked;
     private GuardedConnection db;
-    private PreparedStatement begin;
-    private PreparedStatement end;
+    private OwnStatement begin;
+    private OwnStatement end;
     private PreparedStatement put;
     private PreparedStatement remove;
-    private PreparedStatement zeroRowId;
-    private PreparedStatement zeroChanges;
+    private OwnStatement zeroRowId;
+    private OwnStatement zeroChanges;
     private @Nullable Thread batchThread; // null between transactions
     private @Nullable LateChecks lateChecks; // null below library level 4
     private @Nullable ThrownWork unsettled; // the last work, if it has thrown and is neither kept nor undone
@@ -77,10 +77,10 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
         db = checked.db();
         Sqlite.execute(db, "ATTACH ':memory:' AS balsa_scratch");
         Sqlite.execute(db, "CREATE TABLE balsa_scratch.balsa_scratch (key INTEGER PRIMARY KEY)");
-        zeroRowId = db.prepareStatement("REPLACE INTO balsa_scratch.balsa_scratch VALUES (0)");
-        zeroChanges = db.prepareStatement("DELETE FROM balsa_scratch.balsa_scratch WHERE 0");
-        begin = db.prepareStatement("BEGIN IMMEDIATE");
-        end = db.prepareStatement("COMMIT");
+        zeroRowId = new OwnStatement(db, "REPLACE INTO balsa_scratch.balsa_scratch VALUES (0)");
+        zeroChanges = new OwnStatement(db, "DELETE FROM balsa_scratch.balsa_scratch WHERE 0");
+        begin = new OwnStatement(db, "BEGIN IMMEDIATE");
+        end = new OwnStatement(db, "COMMIT");
         put = db.prepareStatement("REPLACE INTO balsa_records VALUES (?, ?)");
         remove = db.prepareStatement("DELETE FROM balsa_records WHERE key = ?");
         db.getConnectionConfig().setAutoCommit(false); // setAutoCommit would begin a deferred transaction
@@ -326,8 +326,8 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     @Override
     public <T> T runWrite(Work<T> work) throws SQLException {
         // Otherwise last_insert_rowid() and changes() would depend on where the previous batch ended.
-        Sql.step(zeroRowId);
-        Sql.step(zeroChanges);
+        zeroRowId.run();
+        zeroChanges.run();
         try {
             return run(work);
         } finally {
@@ -418,7 +418,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
         long start = batchThread == null ? System.nanoTime() : 0;
         while (batchThread == null) {
             try {
-                Sql.step(begin);
+                begin.run();
                 batchThread = Thread.currentThread();
             } catch (SQLException e) {
                 if (e.getErrorCode() != SQLiteErrorCode.SQLITE_BUSY.code) {
@@ -475,7 +475,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
             throw new SQLException("the batch could not be repeated, and application code caught that error");
         }
         stage(changes);
-        Sql.step(end);
+        end.run();
         steps.clear();
         committed = false;
         batchThread = null;

@@ -2,6 +2,7 @@ package io.balsa.raft.sqlite.guard;
 
 import io.balsa.raft.sqlite.jdbc.GuardedConnection;
 import io.balsa.raft.sqlite.jdbc.LocalFaults;
+import io.balsa.raft.sqlite.jdbc.OwnStatement;
 import io.balsa.raft.sqlite.jdbc.Sql;
 import io.balsa.raft.sqlite.jdbc.SqlStatement;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
@@ -15,7 +16,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
 import org.sqlite.SQLiteErrorCode;
-import org.sqlite.jdbc4.JDBC4PreparedStatement;
 
 /**
  * Fails an insert with a constraint error just before its {@code AUTOINCREMENT} table runs out of ids. SQLite's own error is that of
@@ -59,7 +59,7 @@ final class AutoincrementGuard extends Function {
 
     private final GuardedConnection db;
     private final RandomRowIds rowIds;
-    private final Map<Integer, JDBC4PreparedStatement> lastIds = new HashMap<>();
+    private final Map<Integer, OwnStatement> lastIds = new HashMap<>();
     private final Map<Integer, Long> highIds = new HashMap<>(); // SQLite stores its counters when the statement ends
     private final List<Table> tables = new ArrayList<>();
     private boolean defined;
@@ -96,7 +96,7 @@ final class AutoincrementGuard extends Function {
             Function.create(db, "balsa_ids_exhausted", this, 3, SqlFunctions.INNOCUOUS);
             defined = true;
         }
-        for (JDBC4PreparedStatement select : lastIds.values()) {
+        for (OwnStatement select : lastIds.values()) {
             select.close();
         }
         lastIds.clear();
@@ -196,12 +196,12 @@ final class AutoincrementGuard extends Function {
 
     private long lastId(int table) throws SQLException {
         try {
-            JDBC4PreparedStatement select = lastIds.get(table);
+            OwnStatement select = lastIds.get(table);
             if (select == null) {
-                select = new JDBC4PreparedStatement(db, tables.get(table).selectLastId());
+                select = new OwnStatement(db, tables.get(table).selectLastId());
                 lastIds.put(table, select);
             }
-            return Sql.number(select);
+            return select.number();
         } catch (SQLException e) {
             readFailure = LocalFaults.find(e).orElse(null);
             throw e;

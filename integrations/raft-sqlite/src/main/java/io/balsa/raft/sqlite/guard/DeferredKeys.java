@@ -1,9 +1,9 @@
 package io.balsa.raft.sqlite.guard;
 
 import io.balsa.raft.sqlite.jdbc.GuardedConnection;
+import io.balsa.raft.sqlite.jdbc.OwnStatement;
 import io.balsa.raft.sqlite.jdbc.Sql;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import org.sqlite.Function;
 
@@ -17,8 +17,8 @@ public final class DeferredKeys extends Function {
     private static final String PARENT = "balsa_scratch.balsa_scratch_parent";
     private static final String CHILD = "balsa_scratch.balsa_scratch_child";
 
-    private final PreparedStatement insert;
-    private final PreparedStatement delete;
+    private final OwnStatement insert;
+    private final OwnStatement delete;
     private boolean scanned;
 
     /** Foreign keys must be on. */
@@ -30,8 +30,8 @@ public final class DeferredKeys extends Function {
                 "CREATE TABLE " + CHILD + " (a, parent AS (balsa_scratch_key(a))"
                         + " REFERENCES balsa_scratch_parent DEFERRABLE INITIALLY DEFERRED)");
         Sqlite.execute(db, "INSERT INTO " + CHILD + " VALUES (0)");
-        insert = db.prepareStatement("INSERT INTO " + PARENT + " VALUES (0)");
-        delete = db.prepareStatement("DELETE FROM " + PARENT);
+        insert = new OwnStatement(db, "INSERT INTO " + PARENT + " VALUES (0)");
+        delete = new OwnStatement(db, "DELETE FROM " + PARENT);
     }
 
     /** Errs towards true. */
@@ -41,9 +41,9 @@ public final class DeferredKeys extends Function {
 
     public boolean areViolated() throws SQLException {
         scanned = false;
-        Sql.step(insert);
+        insert.run();
         boolean violated = scanned;
-        Sql.step(delete);
+        delete.run();
         return violated;
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.sqlite.guard;
 
+import java.util.Collection;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ final class LowIds {
     }
 
     /** Whether SQLite can convert no parameter to a row id near the largest. */
-    static boolean areAll(@Nullable Object[] parameters) {
+    static boolean areAll(Collection<@Nullable Object> parameters) {
         for (Object value : parameters) {
             if ((value instanceof Number number && isHigh(number.doubleValue()))
                     || (value instanceof String text && isHigh(text))) {

@@ -8,6 +8,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -92,13 +93,13 @@ public final class RandomRowIds implements SQLiteUpdateListener {
         }
     }
 
-    public void beforeParameters(@Nullable Object[] parameters) {
+    public void beforeParameters(Collection<@Nullable Object> parameters) {
         if (!needed && !LowIds.areAll(parameters)) {
             setNeeded(scanned);
         }
     }
 
-    public void beforeBatch(String sql, @Nullable Object[] parameters) {
+    public void beforeBatch(String sql, Collection<@Nullable Object> parameters) {
         paused = mayPause
                 && !changedSchema.getAsBoolean()
                 && LowIds.dependOnParameters(sql)

@@ -1,14 +1,13 @@
 package io.balsa.raft.sqlite.jdbc;
 
 import java.lang.reflect.Method;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.core.CoreStatement;
-import org.sqlite.jdbc4.JDBC4Statement;
 
 /**
  * Replaces the values of a result that show the file's layout by a constant, and keeps 0 and NULL. A refusal would break code that
@@ -19,25 +18,30 @@ public record LayoutMask(GuardedConnection db, Set<Integer> columns, int constan
     /** The columns p1 to p4 of {@code EXPLAIN}, which hold root pages, schema cookies and addresses. */
     private static final Set<Integer> OPERANDS = Set.of(3, 4, 5, 6);
 
-    static LayoutMask of(GuardedConnection db, CoreStatement statement, String sql) throws SQLException {
+    static LayoutMask of(GuardedConnection db, ResultSet rows, String sql) throws SQLException {
         return SqlStatement.listsProgram(sql)
                 ? new LayoutMask(db, OPERANDS, 0)
-                : new LayoutMask(db, rootPageColumns(statement), 1);
+                : new LayoutMask(db, rootPageColumns(rows.getMetaData()), 1);
     }
 
     /** The driver does not give the original name of a column, but only {@code rootpage} is declared as {@code INT}. */
-    public static Set<Integer> rootPageColumns(CoreStatement statement) throws SQLException {
-        return statement.pointer.safeRun((driver, pointer) -> {
-            Set<Integer> columns = new HashSet<>();
-            for (int column = 0; column < driver.column_count(pointer); column++) {
-                if ("INT".equalsIgnoreCase(driver.column_decltype(pointer, column))
-                        && String.valueOf(driver.column_table_name(pointer, column))
-                                .startsWith("sqlite_")) {
-                    columns.add(column + 1);
-                }
+    public static Set<Integer> rootPageColumns(ResultSetMetaData result) throws SQLException {
+        Set<Integer> columns = new HashSet<>();
+        for (int column = columnCount(result); column >= 1; column--) {
+            if (result.getTableName(column).startsWith("sqlite_")
+                    && result.getColumnTypeName(column).equals("INT")) {
+                columns.add(column);
             }
-            return columns;
-        });
+        }
+        return columns;
+    }
+
+    private static int columnCount(ResultSetMetaData result) {
+        try {
+            return result.getColumnCount();
+        } catch (SQLException e) {
+            return 0; // the driver throws for a statement without columns
+        }
     }
 
     /** Calls a getter whose first argument is a column's number or label. */
@@ -49,8 +53,8 @@ public record LayoutMask(GuardedConnection db, Set<Integer> columns, int constan
             return getter.invoke(rows, arguments);
         }
         // The driver converts the constant to the getter's type.
-        try (Statement select = new JDBC4Statement(db);
-                ResultSet row = select.executeQuery("SELECT " + constant + " AS masked")) {
+        try (PreparedStatement select = db.prepareUnguarded("SELECT " + constant + " AS masked");
+                ResultSet row = select.executeQuery()) {
             row.next();
             arguments[0] = arguments[0] instanceof String ? "masked" : 1;
             return getter.invoke(row, arguments);

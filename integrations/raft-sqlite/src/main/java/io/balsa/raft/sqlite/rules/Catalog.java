@@ -55,7 +55,7 @@ public final class Catalog {
         try (Statement statement = db.createStatement();
                 ResultSet rows = statement.executeQuery(select)) {
             while (rows.next()) {
-                Tree tree = new Tree(rows.getInt(1), rows.getInt(2));
+                Tree tree = new Tree(rows.getInt(1), (int) rows.getLong(2)); // EXPLAIN prints a page as a signed int
                 String table = rows.getString(3).toLowerCase(Locale.ROOT);
                 String sql = rows.getString(4);
                 if (tree.rootPage() != 0) {

@@ -6,6 +6,7 @@ import io.balsa.raft.sqlite.jdbc.SqlStatement;
 import io.balsa.raft.sqlite.rules.Hazard.Reason;
 import io.balsa.raft.sqlite.rules.Program.Effect;
 import io.balsa.raft.sqlite.rules.Program.Tree;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.sqlite.jdbc4.JDBC4PreparedStatement;
 
 /**
  * The rules from library level 4, which find the hazards of a statement in its {@link Program}. Clocks are left to
@@ -153,10 +153,11 @@ record ProgramRules(GuardedConnection db, Catalog catalog, SqlRules text, Predic
                         .anyMatch(at -> sql.name(at).equals("ROOTPAGE"))
                 || program.rootPages.areSelectedAlone();
         boolean stores = program.has(Effect.WRITES_MAIN) && Collections.disjoint(sql.tokens(), WHOLE_ROW_KEYWORDS);
-        try (JDBC4PreparedStatement statement = new JDBC4PreparedStatement(db, sql.text())) {
+        try (PreparedStatement statement = db.prepareUnguarded(sql.text())) {
             return (named || stores)
                     && program.rootPages.uses()
-                            > LayoutMask.rootPageColumns(statement).size();
+                            > LayoutMask.rootPageColumns(statement.getMetaData())
+                                    .size();
         }
     }
 
