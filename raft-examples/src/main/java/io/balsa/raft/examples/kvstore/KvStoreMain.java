@@ -64,6 +64,9 @@ public final class KvStoreMain extends MainCommand {
         // The JDK reads this property once, when it creates its first HTTP server. Without it, each reply waits 40 ms
         // for a TCP acknowledgement.
         System.setProperty("sun.net.httpserver.nodelay", "true");
+        // Netty's channel ids never leave the process. Without this, Netty searches the network interfaces for a
+        // hardware address to put into them, and warns if it finds none.
+        System.setProperty("io.netty.machineId", "00:00:00:00:00:00");
         System.exit(execute(commandLineFor(args, parts), args));
     }
 
