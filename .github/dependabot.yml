@@ -11,23 +11,19 @@ updates:
       maven:
         patterns: ["*"]
         # A new version of one of these can flag or reformat old files, so each gets a pull request of its own.
-        exclude-patterns: ["com.diffplug.spotless:*", "com.google.errorprone:*", "com.uber.nullaway:*"]
+        # So does SQLite, which can store other values for the same command, and needs an upgrade step in the changelog.
+        exclude-patterns: ["com.diffplug.spotless:*", "com.google.errorprone:*", "com.uber.nullaway:*", "org.xerial:sqlite-jdbc"]
         update-types: [minor, patch]
     ignore:
       - dependency-name: "io.balsa:*"
-      # The versions of these are the oldest that an application may use: see the comments in pom.xml.
+      # Jackson stays on the line that Spring Boot manages: see the comments in pom.xml.
       - dependency-name: "tools.jackson.core:*"
         update-types: ["version-update:semver-major", "version-update:semver-minor"]
       - dependency-name: "com.fasterxml.jackson.core:jackson-annotations"
         update-types: ["version-update:semver-major", "version-update:semver-minor"]
-      - dependency-name: "io.micrometer:*"
-        update-types: ["version-update:semver-major", "version-update:semver-minor"]
-      - dependency-name: "org.springframework.boot:*"
-        update-types: ["version-update:semver-major", "version-update:semver-minor"]
-      - dependency-name: "org.springframework.integration:*"
-        update-types: ["version-update:semver-major", "version-update:semver-minor"]
-      # Another version of SQLite can store other values for the same command, so an application chooses when to change it.
-      - dependency-name: "org.xerial:sqlite-jdbc"
+      # The starter compiles against the health types of Spring Boot 3.
+      - dependency-name: "org.springframework.boot:spring-boot-actuator"
+        update-types: ["version-update:semver-major"]
 
   - package-ecosystem: npm
     directories: [/.ci/eslint, /.ci/site]

@@ -16,7 +16,7 @@
     <test.jvms>2</test.jvms>
     <executable.name>balsa</executable.name>
     <executable.main>io.balsa.raft.cli.BalsaMain</executable.main>
-    <bundled.libraries>hdrhistogram/ jackson/ latencyutils/ logback/ micrometer/ picocli/ prometheus/ protobuf/ slf4j/</bundled.libraries>
+    <bundled.libraries>hdrhistogram/ jackson/ logback/ micrometer/ picocli/ prometheus/ protobuf/ slf4j/</bundled.libraries>
   </properties>
 
   <dependencies>

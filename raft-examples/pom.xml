@@ -16,7 +16,7 @@
     <test.jvms>2</test.jvms>
     <executable.name>kvstore</executable.name>
     <executable.main>io.balsa.raft.examples.kvstore.KvStoreMain</executable.main>
-    <bundled.libraries>hdrhistogram/ jackson/ latencyutils/ logback/ micrometer/ netty/ picocli/ prometheus/ protobuf/ slf4j/</bundled.libraries>
+    <bundled.libraries>hdrhistogram/ jackson/ logback/ micrometer/ netty/ picocli/ prometheus/ protobuf/ slf4j/</bundled.libraries>
     <!-- These are programs, not libraries, so they are not published. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>

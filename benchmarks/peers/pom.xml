@@ -16,7 +16,7 @@
   <properties>
     <executable.name>peers</executable.name>
     <executable.main>io.balsa.raft.benchmarks.Benchmarks</executable.main>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <!-- These are programs, not libraries, so they are not published. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -64,7 +64,14 @@
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-metrics-default</artifactId>
-      <version>${ratis.version}</version>
+      <!-- The latest version that resolves. It uses the server's versions of the other modules. -->
+      <version>3.3.0</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.ratis</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>

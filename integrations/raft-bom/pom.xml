@@ -84,7 +84,7 @@
         <!-- Versions of SQLite can store different values, so all nodes need the same one. -->
         <groupId>org.xerial</groupId>
         <artifactId>sqlite-jdbc</artifactId>
-        <version>3.54.1.0</version>
+        <version>3.55.0.0</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

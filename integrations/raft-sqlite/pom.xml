@@ -25,8 +25,8 @@
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
-      <!-- A later SQLite could replay a log to other values, so the application chooses when to change it. -->
-      <version>3.54.1.0</version>
+      <!-- Another SQLite could replay a log to other values, so a change here needs an upgrade step in the changelog. -->
+      <version>3.55.0.0</version>
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>

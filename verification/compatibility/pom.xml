@@ -109,25 +109,36 @@
               </artifactItems>
             </configuration>
           </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- ReleasedApiIT runs japicmp as a program. As a plugin's dependency, it stays off the class path of the drivers. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <dependencies>
+          <dependency>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp</artifactId>
+            <version>1.1.0</version>
+          </dependency>
+        </dependencies>
+        <executions>
           <execution>
-            <!-- ReleasedApiIT runs it as a program, which keeps its libraries off the class path of the drivers. -->
+            <id>bundled-terms</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
             <id>japicmp</id>
             <phase>pre-integration-test</phase>
             <goals>
-              <goal>copy</goal>
+              <goal>run</goal>
             </goals>
             <configuration>
               <skip>${maven.test.skip}</skip>
-              <outputDirectory>${project.build.directory}</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>com.github.siom79.japicmp</groupId>
-                  <artifactId>japicmp</artifactId>
-                  <version>0.26.1</version>
-                  <classifier>jar-with-dependencies</classifier>
-                  <destFileName>japicmp.jar</destFileName>
-                </artifactItem>
-              </artifactItems>
+              <target>
+                <pathconvert property="japicmp" refid="maven.plugin.classpath"/>
+                <echo file="${project.build.directory}/japicmp.classpath" message="${japicmp}" encoding="UTF-8"/>
+              </target>
             </configuration>
           </execution>
         </executions>

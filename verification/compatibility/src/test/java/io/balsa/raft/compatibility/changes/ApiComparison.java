@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.balsa.raft.fixtures.Launcher;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -52,7 +53,7 @@ public record ApiComparison(Libraries release, Libraries current) {
                 .distinct()
                 .collect(joining(";"));
         Path report = directory.resolve("japicmp.xml");
-        Launcher.java("-jar", Path.of("target", "japicmp.jar").toAbsolutePath().toString())
+        Launcher.java("-cp", Files.readString(Path.of("target", "japicmp.classpath")), "japicmp.JApiCmp")
                 .with("--old", join(release.jars(), ";"), "--old-classpath", join(release.jars(), File.pathSeparator))
                 .with("--new", join(current.jars(), ";"), "--new-classpath", join(current.jars(), File.pathSeparator))
                 .with("--include", packages, "--include-exclusively")
