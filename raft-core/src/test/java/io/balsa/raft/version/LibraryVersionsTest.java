@@ -41,7 +41,8 @@ final class LibraryVersionsTest {
                 .withMessageContainingAll(
                         "The Balsa libraries have different versions",
                         "raft-core 0.10.0 (jar:" + core.toUri().toURL() + ")",
-                        "raft-storage-file 0.1.0-SNAPSHOT (jar:" + storage.toUri().toURL() + ")",
+                        "raft-storage-file 0.1.0-SNAPSHOT (jar:"
+                                + storage.toUri().toURL() + ")",
                         "io.balsa:raft-bom");
     }
 

@@ -230,8 +230,7 @@ final class PeerTargets {
                 .throwing(MalformedMessageException.class)
                 .roundTrip(message -> encode(message.orElseThrow()))
                 .seededWith(
-                        encode(new Greeting(
-                                Member.of(1, "a"), 4, 5, true, 6, 9, stamp().encode(), POSITION)),
+                        encode(new Greeting(Member.of(1, "a"), 4, 5, true, 6, 9, stamp().encode(), POSITION)),
                         encode(new GreetingReply(4, 5, true, 6, "no", false, POSITION)));
     }
 

@@ -97,7 +97,9 @@ final class Deployment {
         variables.put("kv2_alias", "http://localhost:" + uri("kv2_peer").getPort());
         Files.writeString(directory.resolve("batch"), "{\"commands\": [{\"op\": \"increment\", \"key\": \"n\"}]}");
         Zips.unpack(Path.of("src/test/golden/9b2e6f15/stores.zip"), directory.resolve("stores"));
-        variables.put("tables", directory.resolve("stores").resolve(SampleStores.TABLES).toString());
+        variables.put(
+                "tables",
+                directory.resolve("stores").resolve(SampleStores.TABLES).toString());
         variables.put("archive", copy(ARCHIVE, directory.resolve("archive")).toString());
         Stream.of(1, 2, 3).forEach(this::startKvStore);
         for (int id = 1; id <= 3; id++) {
