@@ -1,7 +1,5 @@
 package io.balsa.raft.examples.embedding;
 
-import org.junit.jupiter.api.Tag;
-import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +13,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.coordination.CoordinationStateMachine;
 import io.balsa.raft.coordination.Coordinator;
 import io.balsa.raft.event.EventLevel;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.remote.http.AccessControl;
@@ -44,6 +43,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -280,7 +280,10 @@ class ClassLoaderTest {
     private static RaftNode.Builder ofTwo(int id, LocalNetwork network, Application owner) {
         return member(id, network, owner)
                 .member(2, "two")
-                .config(RaftConfig.builder().electionTimeout(Timeouts.ABOVE_PAUSES).forwardProposals(true).build());
+                .config(RaftConfig.builder()
+                        .electionTimeout(Timeouts.ABOVE_PAUSES)
+                        .forwardProposals(true)
+                        .build());
     }
 
     private static RaftNode.Builder member(int id, LocalNetwork network, Application owner) {

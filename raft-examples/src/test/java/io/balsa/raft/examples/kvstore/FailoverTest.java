@@ -19,7 +19,8 @@ class FailoverTest {
     @Test
     @DisplayName("keep a key, and expire another, after the leader that stored them is killed")
     void surviveTheLeadersDeath(@TempDir Path directory) throws IOException {
-        LocalCluster.Options options = LocalCluster.Options.of(3, Timeouts.ABOVE_PAUSES).withExtras("--json");
+        LocalCluster.Options options =
+                LocalCluster.Options.of(3, Timeouts.ABOVE_PAUSES).withExtras("--json");
         try (LocalCluster cluster = new LocalCluster(directory, System.getProperty("java.class.path"), options)) {
             cluster.startAll();
             KvClient client = new KvClient(cluster.clients(), Duration.ofMinutes(1), KvClient.UnknownOutcome.RETRY);
@@ -29,7 +30,8 @@ class FailoverTest {
 
             cluster.kill(leader);
 
-            await().pollInterval(Duration.ofMillis(200)).until(() -> client.get("short").isEmpty());
+            await().pollInterval(Duration.ofMillis(200))
+                    .until(() -> client.get("short").isEmpty());
             assertThat(client.get("long")).hasValue(new byte[] {1});
             assertThat(cluster.logOf(leader)).content().contains("\"clients\":\"" + cluster.client(leader) + "\"");
         }

@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.kvstore;
 
-import org.junit.jupiter.api.Tag;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each subpackage may use only the packages listed for it, and never the root package. */

@@ -1,12 +1,12 @@
 package io.balsa.raft.examples.production;
 
-import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.kvstore.Certificates;
 import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Timeouts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,7 +16,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -68,9 +67,7 @@ class NumberServiceTest {
                             .replace("authority.pem", certificates.authorities().toString()),
                     "--explicit-bootstrap");
         }
-        await()
-                .ignoreExceptions()
-                .until(() -> get(1, "/health").body().contains("AWAITS_BOOTSTRAP"));
+        await().ignoreExceptions().until(() -> get(1, "/health").body().contains("AWAITS_BOOTSTRAP"));
         await().until(() -> post(HttpRequest.newBuilder(uri(1, "/bootstrap"))) == 200);
         long first = number(1);
         assertThat(number(2)).isGreaterThan(first);
@@ -151,8 +148,7 @@ class NumberServiceTest {
         HttpRequest request = HttpRequest.newBuilder(uri(id, "/numbers"))
                 .POST(BodyPublishers.noBody())
                 .build();
-        return await()
-                .ignoreExceptions()
+        return await().ignoreExceptions()
                 .until(
                         () -> Long.parseLong(
                                 client.send(request, BodyHandlers.ofString()).body()),

@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.queue;
 
-import org.junit.jupiter.api.Tag;
 import static io.balsa.raft.examples.queue.GoldenQueue.HOUR;
 import static io.balsa.raft.examples.queue.GoldenQueue.run;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

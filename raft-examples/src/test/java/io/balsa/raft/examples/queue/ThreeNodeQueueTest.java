@@ -1,20 +1,19 @@
 package io.balsa.raft.examples.queue;
 
-import org.junit.jupiter.api.Tag;
-import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.Levels;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.jackson.JacksonCodec;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.typed.TypedClient;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -42,8 +41,9 @@ class ThreeNodeQueueTest {
     record Job(String id, String payload, int attempt, long time) {}
 
     @RegisterExtension
-    final RaftCluster<WorkQueue> cluster =
-            RaftCluster.of(3, WorkQueue::new).config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES)).customize(node -> node.applicationLevels(1, 3));
+    final RaftCluster<WorkQueue> cluster = RaftCluster.of(3, WorkQueue::new)
+            .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES))
+            .customize(node -> node.applicationLevels(1, 3));
 
     private final TypedClient<Change, Reply, Table, Rows> queue = JacksonCodec.protocol(
                     Change.class, Reply.class, Table.class, Rows.class)
@@ -87,8 +87,7 @@ class ThreeNodeQueueTest {
     }
 
     private void awaitTheEndOfEveryLease() {
-        await()
-                .until(() -> cluster.inspect(cluster.leader(), WorkQueue::nextDeadline) == WorkQueue.NO_DEADLINE);
+        await().until(() -> cluster.inspect(cluster.leader(), WorkQueue::nextDeadline) == WorkQueue.NO_DEADLINE);
     }
 
     private Job run(Change change) {

@@ -1,8 +1,8 @@
 package io.balsa.raft.examples.sharded;
 
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cli.BalsaMain;

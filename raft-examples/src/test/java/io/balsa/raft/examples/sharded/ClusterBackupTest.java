@@ -1,9 +1,9 @@
 package io.balsa.raft.examples.sharded;
 
-import static org.awaitility.Awaitility.await;
 import static io.balsa.raft.examples.sharded.ShardCluster.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.RaftNode;

@@ -1,9 +1,9 @@
 package io.balsa.raft.examples.sharded;
 
-import static org.awaitility.Awaitility.await;
 import static io.balsa.raft.examples.sharded.ShardCluster.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftConfig;

@@ -1,7 +1,7 @@
 package io.balsa.raft.examples.sharded;
 
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftHealth.Kind;
 import java.io.IOException;
@@ -58,14 +58,12 @@ class HostDirectoryRecoveryTest {
             cluster.stop(3);
             copy(cluster.data(3), elsewhere.data(3));
             elsewhere.start(3);
-            await()
-                    .until(() -> elsewhere.host(3).group(0).status().term() > 0);
+            await().until(() -> elsewhere.host(3).group(0).status().term() > 0);
 
             cluster.start(3);
 
-            await()
-                    .until(() -> Stream.of(cluster.host(1), cluster.host(2), elsewhere.host(3))
-                            .allMatch(host -> host.health().has(Kind.DUPLICATE_ID)));
+            await().until(() -> Stream.of(cluster.host(1), cluster.host(2), elsewhere.host(3))
+                    .allMatch(host -> host.health().has(Kind.DUPLICATE_ID)));
             cluster.eventually(28, "doctor", "two processes have the id 3");
             cluster.stop(2);
             cluster.write(0, "needs the original");

@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.sharded;
 
-import io.balsa.raft.fixtures.Timeouts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.Levels;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RemoteGroup;
 import io.balsa.raft.remote.RequestRejectedException;

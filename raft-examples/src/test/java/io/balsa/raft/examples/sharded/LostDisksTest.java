@@ -53,9 +53,8 @@ class LostDisksTest {
         List<Member> members = List.of(cluster.member(1), cluster.member(2), cluster.member(3));
         cluster.host(2).create(0, members).join();
         cluster.host(3).create(0, members).join();
-        await()
-                .until(() -> cluster.host(2).health().has(RaftHealth.Kind.CANNOT_VOTE)
-                        || cluster.host(3).health().has(RaftHealth.Kind.CANNOT_VOTE));
+        await().until(() -> cluster.host(2).health().has(RaftHealth.Kind.CANNOT_VOTE)
+                || cluster.host(3).health().has(RaftHealth.Kind.CANNOT_VOTE));
 
         cluster.eventually(12, "doctor", "Quorum loss");
         assertThat(List.of(2, 3))
@@ -83,10 +82,8 @@ class LostDisksTest {
         cluster.withEmptyStore(1, () -> {
             cluster.wipe(2, 3);
             List.of(1, 2, 3).forEach(id -> cluster.host(id).create(0, members).join());
-            await()
-                    .until(() -> Stream.of(2, 3)
-                            .allMatch(
-                                    id -> cluster.host(id).group(0).historyId().isPresent()));
+            await().until(() -> Stream.of(2, 3)
+                    .allMatch(id -> cluster.host(id).group(0).historyId().isPresent()));
         });
 
         cluster.eventually(23, "doctor", "group 0 exists twice");
@@ -121,8 +118,7 @@ class LostDisksTest {
         cluster.host(1).group(0).readIndex().join();
         cluster.stop(2, 3);
         cluster.restartWithoutCommitRecords(1);
-        await()
-                .until(() -> cluster.host(1).group(0).status().appliedIndex() > 0);
+        await().until(() -> cluster.host(1).group(0).status().appliedIndex() > 0);
 
         String one = cluster.balsa(0, "backup --local --group 0 " + directory.resolve("one"));
 

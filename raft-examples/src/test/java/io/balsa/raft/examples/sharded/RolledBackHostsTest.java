@@ -1,7 +1,7 @@
 package io.balsa.raft.examples.sharded;
 
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftHealth;
 import java.io.IOException;
@@ -82,8 +82,7 @@ class RolledBackHostsTest {
 
         restore(backup);
 
-        await()
-                .until(
+        await().until(
                         () -> cluster.host(1).health(),
                         health -> health.has(RaftHealth.Kind.FOREIGN_HISTORY) && !health.ready());
         cluster.stop(2);

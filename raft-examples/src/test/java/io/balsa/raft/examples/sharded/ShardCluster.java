@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.sharded;
 
-import io.balsa.raft.fixtures.Timeouts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +13,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.fixtures.InProcess;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.HostStorage;
@@ -34,7 +34,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.awaitility.core.ConditionFactory;
 
 /** Hosts with real sockets, and balsa.jar's commands for them. A host keeps its peer address over restarts. */
 final class ShardCluster implements AutoCloseable {
@@ -169,8 +168,7 @@ final class ShardCluster implements AutoCloseable {
     }
 
     RaftNode leader(int group) {
-        return await()
-                .until(
+        return await().until(
                         () -> servers.values().stream()
                                 .filter(server -> server.host().groups().contains(group))
                                 .map(server -> server.host().group(group))
@@ -182,8 +180,7 @@ final class ShardCluster implements AutoCloseable {
     }
 
     void write(int group, String value) {
-        await()
-                .ignoreExceptions()
+        await().ignoreExceptions()
                 .until(() ->
                         leader(group).propose(("a=" + value).getBytes(UTF_8)).join() != null);
     }
@@ -210,8 +207,7 @@ final class ShardCluster implements AutoCloseable {
                     .toList()
                     .forEach(write -> write.join());
         }
-        await()
-                .until(() -> Arrays.stream(ids).allMatch(id -> host(id).status().quiescent() == groups));
+        await().until(() -> Arrays.stream(ids).allMatch(id -> host(id).status().quiescent() == groups));
     }
 
     /** Checks that the groups have what {@link #create} wrote. */
@@ -233,8 +229,7 @@ final class ShardCluster implements AutoCloseable {
     }
 
     void eventually(int exitCode, String command, String expected, int... seeds) {
-        await()
-                .untilAsserted(() -> assertThat(balsa(exitCode, command, seeds)).contains(expected));
+        await().untilAsserted(() -> assertThat(balsa(exitCode, command, seeds)).contains(expected));
     }
 
     /** Checks the exit code, and returns both output streams. Without seeds, it names every running host. */

@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.tutorial;
 
-import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.examples.tutorial.FileSizes.Change;
 import io.balsa.raft.examples.tutorial.FileSizes.Move;
 import io.balsa.raft.examples.tutorial.FileSizes.Store;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.testkit.Simulation;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.typed.TypedClient;
@@ -26,7 +26,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class FileSizesTest {
 
     @RegisterExtension
-    final RaftCluster<FileSizes> cluster = RaftCluster.of(3, FileSizes::new).config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
+    final RaftCluster<FileSizes> cluster =
+            RaftCluster.of(3, FileSizes::new).config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
     private final TypedClient<Change, Boolean, String, Long> client = FileSizes.PROTOCOL.client(cluster);
 

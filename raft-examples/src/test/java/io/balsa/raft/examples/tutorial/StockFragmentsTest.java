@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.tutorial;
 
-import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftSession;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -16,7 +16,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class StockFragmentsTest {
 
     @RegisterExtension
-    final RaftCluster<Stock> cluster = RaftCluster.of(3, Stock::new).config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
+    final RaftCluster<Stock> cluster =
+            RaftCluster.of(3, Stock::new).config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
     @Test
     void theSessionAddsTheApplesOnce() {

@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.tutorial;
 
-import io.balsa.raft.fixtures.Timeouts;
 import static io.balsa.raft.ApplicationLevel.callAt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +17,7 @@ import io.balsa.raft.examples.Page;
 import io.balsa.raft.examples.tutorial.Orders.Order;
 import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.fixtures.InProcess;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.SharedFileStorage;
@@ -212,8 +212,9 @@ class TablesGuideTest {
     class WithTheTrial {
 
         @RegisterExtension
-        final RaftCluster<MigratingStock> cluster =
-                RaftCluster.of(3, MigratingStock::new).config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES)).customize(builder -> builder.applicationLevels(1, 2));
+        final RaftCluster<MigratingStock> cluster = RaftCluster.of(3, MigratingStock::new)
+                .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES))
+                .customize(builder -> builder.applicationLevels(1, 2));
 
         @Test
         void migrationThatEmptiesItsMapInPlaceLosesNoCount() {
@@ -237,11 +238,12 @@ class TablesGuideTest {
 
         @RegisterExtension
         final RaftCluster<Orders> cluster = RaftCluster.<Orders>byId(3, id -> new Orders() {
-            @Override
-            protected Long execute(Order order) {
-                return super.execute(id == 3 && order.cents() == 0 ? ORDER : order);
-            }
-        }).config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
+                    @Override
+                    protected Long execute(Order order) {
+                        return super.execute(id == 3 && order.cents() == 0 ? ORDER : order);
+                    }
+                })
+                .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
         private final List<RaftEndpoint> endpoints = new ArrayList<>();
 

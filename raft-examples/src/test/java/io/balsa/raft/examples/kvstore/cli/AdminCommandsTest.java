@@ -85,8 +85,7 @@ class AdminCommandsTest {
                             .out())
                     .contains(cluster.raftAddress(id).toString());
         }
-        await()
-                .untilAsserted(() -> assertThat(run("doctor").out()).startsWith("HEALTHY"));
+        await().untilAsserted(() -> assertThat(run("doctor").out()).startsWith("HEALTHY"));
     }
 
     @Test
@@ -94,15 +93,13 @@ class AdminCommandsTest {
     void activatesFeatureLevels() {
         String latest = "active: library level " + Levels.LATEST_LIBRARY;
 
-        await()
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(run("features", "activate").out()).startsWith(latest));
         assertThat(run("features", "activate", "--library", "1").err()).contains("LEVEL_BELOW_ACTIVE");
 
         cluster.stop(3);
-        await()
-                .untilAsserted(() -> assertThat(run("features").out())
-                        .contains(latest, "history: ", "node 2 supports", "node 3 did not report"));
+        await().untilAsserted(() -> assertThat(run("features").out())
+                .contains(latest, "history: ", "node 2 supports", "node 3 did not report"));
     }
 
     private Result run(String... arguments) {

@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.kvstore.client;
 
-import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
@@ -14,6 +13,7 @@ import io.balsa.raft.examples.kvstore.client.KvClient.UnknownOutcome;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.protocol.HttpContract;
 import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.remote.admin.HttpCallException;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,12 +1,12 @@
 package io.balsa.raft.examples.kvstore.server;
 
-import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.event.EventLogConfig;
 import io.balsa.raft.examples.kvstore.Relay;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.http.ClientSecurity;
 import io.balsa.raft.examples.kvstore.state.KvState;
 import io.balsa.raft.examples.kvstore.state.KvStateMachine;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.text.Endpoint;

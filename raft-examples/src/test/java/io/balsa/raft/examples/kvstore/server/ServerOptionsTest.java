@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.kvstore.server;
 
-import io.balsa.raft.fixtures.Timeouts;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +10,7 @@ import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.kvstore.Certificates;
 import io.balsa.raft.examples.kvstore.http.ClientSecurity;
 import io.balsa.raft.examples.kvstore.http.KvHttpServer;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.text.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;

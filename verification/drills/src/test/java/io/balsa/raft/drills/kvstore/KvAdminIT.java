@@ -1,6 +1,5 @@
 package io.balsa.raft.drills.kvstore;
 
-import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cli.common.ExitCode;
@@ -8,6 +7,7 @@ import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

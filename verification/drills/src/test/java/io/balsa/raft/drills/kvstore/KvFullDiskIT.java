@@ -1,6 +1,5 @@
 package io.balsa.raft.drills.kvstore;
 
-import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,6 +9,7 @@ import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.demo.WriteLoad;
 import io.balsa.raft.fixtures.Launcher;
+import io.balsa.raft.fixtures.Timeouts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;

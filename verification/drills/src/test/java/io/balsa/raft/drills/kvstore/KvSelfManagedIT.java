@@ -1,6 +1,5 @@
 package io.balsa.raft.drills.kvstore;
 
-import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cli.BalsaMain;
@@ -8,6 +7,7 @@ import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.live.Watcher;
 import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.fixtures.InProcess;
+import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.text.Numbers;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,10 +1,10 @@
 package io.balsa.raft.drills.kvstore;
 
-import io.balsa.raft.fixtures.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
+import io.balsa.raft.fixtures.Timeouts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

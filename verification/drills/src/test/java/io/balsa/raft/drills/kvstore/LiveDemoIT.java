@@ -43,10 +43,13 @@ class LiveDemoIT {
                     .isEqualTo(200);
             long second = leader(watcher, first);
             // The demo's election timeout is one second, so an extra election can fail a write or change the leader.
-            await().until(() -> order(demo, "{'do': 'write', 'key': 'a', 'value': 'b'}").statusCode() == 200);
+            await().until(() ->
+                    order(demo, "{'do': 'write', 'key': 'a', 'value': 'b'}").statusCode() == 200);
             assertThat(order(demo, "{'do': 'heal', 'server': " + first + "}").statusCode())
                     .isEqualTo(200);
-            watcher.next(json -> isNode(json, first) && json.path("role").asString("").equals("follower") && json.path("leader").asLong(0) > 0);
+            watcher.next(json -> isNode(json, first)
+                    && json.path("role").asString("").equals("follower")
+                    && json.path("leader").asLong(0) > 0);
 
             assertThat(order(demo, "{'do': 'pause', 'server': " + second + "}").statusCode())
                     .isEqualTo(200);

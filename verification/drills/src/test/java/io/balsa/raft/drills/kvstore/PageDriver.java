@@ -70,7 +70,9 @@ final class PageDriver implements AutoCloseable {
 
     /** Waits until this many elements match the selector. */
     void awaitCount(String selector, int count) {
-        Awaitility.await(count + " of " + selector).pollInterval(POLL_INTERVAL).until(() -> all(selector).size() == count);
+        Awaitility.await(count + " of " + selector)
+                .pollInterval(POLL_INTERVAL)
+                .until(() -> all(selector).size() == count);
     }
 
     /** Waits until the text of an element contains this. */
@@ -116,7 +118,8 @@ final class PageDriver implements AutoCloseable {
 
     /** Polls until the supplier returns a value. Retries if the page changes during a poll. */
     <T> T await(String what, Supplier<Optional<T>> something) {
-        return Awaitility.await(what).pollInterval(POLL_INTERVAL)
+        return Awaitility.await(what)
+                .pollInterval(POLL_INTERVAL)
                 .ignoreExceptionsInstanceOf(WebDriverException.class)
                 .until(something::get, Optional::isPresent)
                 .orElseThrow();
@@ -125,7 +128,8 @@ final class PageDriver implements AutoCloseable {
     /** Saves a screenshot of the whole page in the build directory. */
     void picture(Look look) throws IOException {
         show(look);
-        Awaitility.await("the colours of " + look).pollInterval(POLL_INTERVAL)
+        Awaitility.await("the colours of " + look)
+                .pollInterval(POLL_INTERVAL)
                 .until(() -> Boolean.TRUE.equals(browser.executeScript(HAS_SETTLED)));
         Map<String, Object> picture = browser.executeCdpCommand(
                 "Page.captureScreenshot", Map.of("format", "webp", "quality", 80, "captureBeyondViewport", true));
@@ -141,7 +145,11 @@ final class PageDriver implements AutoCloseable {
                 Map.of("width", look.width(), "height", 900, "deviceScaleFactor", 1, "mobile", look.width() < 600));
         browser.executeCdpCommand(
                 "Emulation.setEmulatedMedia",
-                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", look.theme()), Map.of("name", "prefers-reduced-motion", "value", motion))));
+                Map.of(
+                        "features",
+                        List.of(
+                                Map.of("name", "prefers-color-scheme", "value", look.theme()),
+                                Map.of("name", "prefers-reduced-motion", "value", motion))));
     }
 
     @Override

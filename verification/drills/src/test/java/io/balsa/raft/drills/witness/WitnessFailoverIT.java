@@ -1,7 +1,7 @@
 package io.balsa.raft.drills.witness;
 
-import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.drills.witness.JournalNode.State;
+import io.balsa.raft.fixtures.Timeouts;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
