@@ -26,9 +26,14 @@ public final class Examples {
                 .start(directory);
     }
 
-    /** Runs a kvstore command in this JVM, which is much faster than in a child process. */
+    /**
+     * Runs a kvstore command in this JVM, which is much faster than in a child process. Omits the notices of a command
+     * that a slow machine has kept waiting.
+     */
     public static ChildProcess.Result kvstore(String... arguments) {
-        return InProcess.run(KvStoreMain.commandLine(), List.of(arguments));
+        ChildProcess.Result run = InProcess.run(KvStoreMain.commandLine(), List.of(arguments));
+        String errors = run.err().replaceAll("(?m)^kvstore: still waiting after \\d+ s: .*\\R", "");
+        return new ChildProcess.Result(run.exitCode(), run.out(), errors);
     }
 
     /** Returns unused loopback ports, as command-line arguments. */
