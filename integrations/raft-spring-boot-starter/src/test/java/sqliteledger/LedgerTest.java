@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static sqliteledger.Ledger.PROTOCOL;
 
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -17,9 +16,7 @@ class LedgerTest {
     Path directory;
 
     @RegisterExtension
-    final RaftCluster<StateMachine> cluster = RaftCluster.<StateMachine>byId(
-                    3, id -> Ledger.book(directory + "/" + id + ".db"))
-            .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
+    final RaftCluster<StateMachine> cluster = RaftCluster.byId(3, id -> Ledger.book(directory + "/" + id + ".db"));
 
     @Test
     void depositSurvivesFailover() {

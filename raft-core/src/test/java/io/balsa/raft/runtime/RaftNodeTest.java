@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("RaftNodeTest: A cluster of nodes")
@@ -111,6 +112,7 @@ class RaftNodeTest {
 
     @Test
     @DisplayName("continues when the leader is partitioned, whose pending proposal fails with an unknown outcome")
+    @Tag("long")
     void survivesALostLeader() throws Exception {
         try (LocalCluster cluster = new LocalCluster(3).startAll()) {
             int old = cluster.awaitLeader();

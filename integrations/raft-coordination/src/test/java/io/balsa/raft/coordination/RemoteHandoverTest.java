@@ -45,9 +45,10 @@ class RemoteHandoverTest {
         }
     }
 
+    /** The leader may log the time with each heartbeat, so they are too rare to add an entry to every handover. */
     @RegisterExtension
     final RaftCluster<CoordinationStateMachine> cluster = RaftCluster.of(3, CoordinationStateMachine::new)
-            .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
+            .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES).heartbeatInterval(Duration.ofSeconds(1)));
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final AtomicInteger requests = new AtomicInteger();

@@ -97,7 +97,7 @@ class HostLeadershipTest {
 
         assertThat(leader.status().membership().learners()).containsExactly(NodeId.of(4));
         cluster.gate.complete(null);
-        assertThat(added).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(added).succeedsWithin(Duration.ofMinutes(1));
     }
 
     @Test

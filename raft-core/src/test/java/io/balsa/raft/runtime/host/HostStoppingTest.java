@@ -274,7 +274,7 @@ final class HostStoppingTest {
 
     @Test
     void aBlockedReplicaReturnsItsBudgetAtTheTimeoutAndItsThreadLater() {
-        hosts.config.closeTimeout(Duration.ofMillis(100)).silenceThreshold(Duration.ofMillis(400));
+        hosts.config.closeTimeout(Duration.ofMillis(100));
         hosts.settings = builder -> builder.dedicatedApplyThread(group -> true);
         RaftHost host = hosts.start(1);
         host.create(0, THREE.subList(0, 1)).join();

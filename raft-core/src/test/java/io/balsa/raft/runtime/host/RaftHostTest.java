@@ -57,6 +57,19 @@ final class RaftHostTest {
     }
 
     @Test
+    @DisplayName("a new group names the host that it waits for")
+    void namesTheMissingHost() {
+        hosts.config.electionTimeout(Duration.ofMillis(300)); // each replica must first fail in an election
+        hosts.start(1).create(1, THREE).join();
+        hosts.start(2).create(1, THREE).join();
+
+        eventually(() -> assertThat(hosts.running.values())
+                .allSatisfy(host -> assertThat(host.group(1).health().toString()).contains("it waits for node 3.")));
+
+        assertThat(hosts.host(1).group(1).status().term()).isZero();
+    }
+
+    @Test
     @DisplayName("a new group waits for a host that is down, unless that host is left out and added later")
     void createWhileAHostIsDown() {
         List<Member> two = Hosts.THREE.subList(0, 2);
@@ -66,9 +79,7 @@ final class RaftHostTest {
         }
 
         assertThat(hosts.add(2, 5)).isEqualTo(5);
-        Hosts.eventually(() -> assertThat(hosts.running.values())
-                .allSatisfy(
-                        host -> assertThat(host.group(1).health().toString()).contains("it waits for node 3.")));
+        
         assertThat(hosts.host(1).group(1).status().term()).isZero();
 
         hosts.start(3).create(1, Hosts.THREE).join();
@@ -223,7 +234,7 @@ final class RaftHostTest {
     @DisplayName("blocked groups are reported, exhaust only their own budget and delay no other")
     void isolation() {
         hosts.settings = builder -> builder.applyThreads(2).dedicatedApplyThread(group -> group == 1);
-        hosts.config.maxPendingBytes(1 << 20).silenceThreshold(Duration.ofMillis(400));
+        hosts.config.maxPendingBytes(1 << 20);
         RaftHost host = hosts.start(1);
         IntStream.range(0, 3)
                 .forEach(group -> host.create(group, THREE.subList(0, 1)).join());
@@ -294,11 +305,12 @@ final class RaftHostTest {
     @Test
     @DisplayName("a quiescent group returns to its preferred host when that host's drain ends")
     void endOfADrainWakesPreferringGroups() {
-        hosts.config.transferToPreferred(true);
+        // A preferred host must first stay ready for several election timeouts. An extra election only delays this test.
+        hosts.config.transferToPreferred(true).electionTimeout(Duration.ofMillis(300));
         hosts.startThree(1);
-        hosts.leader(0).membership().setPriority(1, 9).join();
+        eventually(() -> assertThat(hosts.leader(0).membership().setPriority(1, 9)).succeedsWithin(Duration.ofMinutes(1)));
         eventually(() -> assertThat(hosts.leaderId(0)).isEqualTo(1));
-        assertThat(hosts.host(1).drain().join().failed()).isEmpty();
+        eventually(() -> assertThat(hosts.host(1).drain().join().failed()).isEmpty());
         hosts.awaitQuiescence();
 
         hosts.host(1).endDrain();

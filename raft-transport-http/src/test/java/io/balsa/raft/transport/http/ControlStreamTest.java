@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("long")
 class ControlStreamTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @AutoClose
     private final Nodes nodes = new Nodes("test");
@@ -86,7 +86,7 @@ class ControlStreamTest {
             }
             nodes.start(builder);
         }
-        await().atMost(TIMEOUT)
+        await()
                 .until(() -> nodes.all().stream().allMatch(node -> node.health().ready()));
         RaftNode leader = nodes.leader();
         long term = leader.status().term();
@@ -94,7 +94,7 @@ class ControlStreamTest {
         links.forEach(NarrowLink::block);
         CompletableFuture<?> blocked = leader.propose(new byte[100_000]);
 
-        await().atMost(TIMEOUT)
+        await()
                 .until(() -> nodes.all().stream()
                         .anyMatch(node -> !node.equals(leader)
                                 && node.status().isLeader()

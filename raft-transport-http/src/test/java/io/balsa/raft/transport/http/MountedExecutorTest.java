@@ -86,10 +86,10 @@ class MountedExecutorTest {
     })
     @Tag("long")
     void leavesAThreadWhileTwoPeersUseEveryLane(String kind, int threads) throws Exception {
-        Application application = mount(executor(kind, threads), builder());
+        Application application = mount(executor(kind, threads), Server.impatient(builder()));
 
-        deliverOnEveryLane(peer(2, application, settings -> settings));
-        deliverOnEveryLane(peer(3, application, settings -> settings));
+        deliverOnEveryLane(peer(2, application, Server::impatient));
+        deliverOnEveryLane(peer(3, application, Server::impatient));
 
         await().until(() -> runningHandlers.get() < threads);
         awaitPage(application);
@@ -172,7 +172,7 @@ class MountedExecutorTest {
 
         public static void main(String[] args) throws Exception {
             UnaryOperator<HttpTransport.Builder> security =
-                    settings -> args.length == 0 ? settings : settings.tls(Tls.sharedSecret(Path.of(args[0])));
+                    settings -> Server.impatient(args.length == 0 ? settings : settings.tls(Tls.sharedSecret(Path.of(args[0]))));
             MountedExecutorTest test = new MountedExecutorTest();
             try {
                 HttpTransport transport = security.apply(builder()).build();

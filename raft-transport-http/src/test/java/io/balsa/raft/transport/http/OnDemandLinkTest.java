@@ -45,13 +45,17 @@ class OnDemandLinkTest {
     @Test
     @Tag("long")
     void losesAnIdleLinkAndIsReachedAgain() {
-        Server.awaitDelivery(one, two, 1);
+        try (Server impatient = Server.start(3, Server::impatient)) {
+            impatient.transport.connectOnDemand(Set.of(two.id));
+            impatient.setPeers(two.member());
+            Server.awaitDelivery(impatient, two, 1);
 
-        await().until(() -> one.transport.links().isEmpty());
+            await().until(() -> impatient.transport.links().isEmpty());
 
-        await().until(() -> one.recorder.unreachable().contains(two.id));
-        assertThat(one.recorder.gone()).isEmpty();
-        Server.awaitDelivery(one, two, 2);
+            await().until(() -> impatient.recorder.unreachable().contains(two.id));
+            assertThat(impatient.recorder.gone()).isEmpty();
+            Server.awaitDelivery(impatient, two, 2);
+        }
     }
 
     @Test

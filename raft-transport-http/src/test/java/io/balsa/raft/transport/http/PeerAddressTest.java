@@ -108,14 +108,14 @@ class PeerAddressTest {
     @Test
     @Tag("long")
     void isDialledOnlyOnDemandForANonMember() {
-        Duration silence = Duration.ofMillis(250); // an unused link closes after ten of these
-        try (Server impatient = Server.start(1, settings -> settings.silenceTimeout(silence));
-                Server two = Server.start(2, settings -> settings.silenceTimeout(silence))) {
+        
+        try (Server impatient = Server.start(1, Server::impatient);
+                Server two = Server.start(2, Server::impatient)) {
             advertiseTo(two, impatient);
             awaitDelivery(impatient, two, 1);
             AtomicLong before = new AtomicLong();
 
-            await("the end of keep-alives").pollInterval(silence).until(() -> {
+            await("the end of keep-alives").pollInterval(Server.IMPATIENT_SILENCE_TIMEOUT).until(() -> {
                 long bytes = two.link().received().bytes();
                 return before.getAndSet(bytes) == bytes;
             });

@@ -16,6 +16,8 @@ import java.util.function.UnaryOperator;
 /** A started transport with its receiver. */
 public final class Server implements AutoCloseable {
 
+    static final Duration IMPATIENT_SILENCE_TIMEOUT = Duration.ofMillis(250);
+
     public final NodeId id;
     public final Recorder recorder = new Recorder();
     public final HttpTransport transport;
@@ -29,6 +31,11 @@ public final class Server implements AutoCloseable {
     /** Returns a builder whose timeouts outlast a pause of the JVM. */
     public static HttpTransport.Builder builder() {
         return HttpTransport.builder().connectTimeout(Timeouts.ABOVE_PAUSES).silenceTimeout(Timeouts.ABOVE_PAUSES);
+    }
+
+    /** For a test that waits through many silence timeouts. It must accept that a pause of the JVM reconnects a link. */
+    public static HttpTransport.Builder impatient(HttpTransport.Builder settings) {
+        return settings.silenceTimeout(IMPATIENT_SILENCE_TIMEOUT);
     }
 
     public static Server start(long id) {

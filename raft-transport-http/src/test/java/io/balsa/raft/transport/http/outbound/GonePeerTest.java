@@ -24,16 +24,7 @@ class GonePeerTest {
     private static final NodeId TWO = NodeId.of(2);
 
     @AutoClose
-    private final Server one = start(1);
-
-    private static Server start(long id) {
-        return Server.start(id, GonePeerTest::patient);
-    }
-
-    /** On a busy machine a short timeout would end a healthy stream, which hides a death or looks like one. */
-    private static HttpTransport.Builder patient(HttpTransport.Builder settings) {
-        return settings.silenceTimeout(Duration.ofMinutes(1));
-    }
+    private final Server one = Server.start(1);
 
     private void awaitMoreFailures() {
         awaitFailures(one, 3);
@@ -47,7 +38,7 @@ class GonePeerTest {
     @Test
     @DisplayName("once, after it closes the stream and refuses a new connection")
     void isReportedOnceAfterARefusal() {
-        Server two = start(2);
+        Server two = Server.start(2);
         Server.connectAndExchangeFrames(one, two);
 
         two.close();
@@ -61,13 +52,13 @@ class GonePeerTest {
     @DisplayName("a second time if it restarts and stops again")
     @Tag("long")
     void isReportedAgainAfterARestart() {
-        Server two = start(2);
+        Server two = Server.start(2);
         Server.connectAndExchangeFrames(one, two);
         String address = two.transport.address();
         two.close();
         await().until(() -> one.recorder.gone().size() == 1);
 
-        try (Server again = Server.start(2, address, GonePeerTest::patient)) {
+        try (Server again = Server.start(2, address, settings -> settings)) {
             again.setPeers(one.member());
             Server.awaitDelivery(one, again, 3);
             Server.awaitDelivery(again, one, 4);
@@ -79,7 +70,7 @@ class GonePeerTest {
     @Test
     @DisplayName("only after its last frame is delivered, which would otherwise make it look alive")
     void isReportedAfterItsLastFrame() {
-        Server two = start(2);
+        Server two = Server.start(2);
         Server.connect(one, two);
         await().until(() -> one.link().connected() && two.link().connected());
         one.recorder.pause();
@@ -98,7 +89,7 @@ class GonePeerTest {
     @Test
     @DisplayName("if it had connected to this node, even though this node never reached it")
     void isReportedAfterOnlyAnInboundStream() {
-        Server two = start(2);
+        Server two = Server.start(2);
         one.setPeers(Member.of(2, Server.closedAddress()));
         two.setPeers(one.member());
         await().until(() -> one.link().received().bytes() > 0);
@@ -138,8 +129,9 @@ class GonePeerTest {
     @Test
     @DisplayName(
             "only if it did not time out first, because connections may also be refused during a network partition")
+    @Tag("long")
     void isNotReportedAfterSilence() throws IOException {
-        try (Server impatient = Server.start(1)) {
+        try (Server impatient = Server.start(1, Server::impatient)) {
             try (SilentPeer two = SilentPeer.afterHello(2)) {
                 impatient.setPeers(Member.of(2, "127.0.0.1:" + two.port()));
                 await().until(() -> two.streams() == 1);
