@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /** A driver program in a JVM of its own. It prints {@code ok} after each step; a failed step shows its log. */
 final class Program implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration PATIENCE = Duration.ofMinutes(10); // one reply can take a whole request script
     private static final int SHOWN_LOG_LINES = 60;
 
     private final Path log;

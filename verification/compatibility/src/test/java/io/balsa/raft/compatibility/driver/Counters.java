@@ -21,6 +21,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +55,10 @@ final class Counters {
 
         default RocksCommands inRocks(RocksCommands counters) {
             return counters;
+        }
+
+        default Duration electionTimeout() {
+            return Duration.ofSeconds(5);
         }
 
         /** Gives a standalone node its initial members. The ids of {@code peers} count from 1. */

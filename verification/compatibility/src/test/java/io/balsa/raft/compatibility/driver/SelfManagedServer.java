@@ -4,6 +4,7 @@ import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftNode;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 
 /** A self-managed node of {@link Counters}. The first three peers are the initial members. */
@@ -16,6 +17,12 @@ public final class SelfManagedServer implements Counters.Version {
     /** Runs a {@link Server}, with its arguments. */
     public static void main(String[] args) throws IOException {
         Server.run(args, new SelfManagedServer());
+    }
+
+    /** An empty node listens for five timeouts, so they must expire. The test accepts further elections. */
+    @Override
+    public Duration electionTimeout() {
+        return Duration.ofSeconds(1);
     }
 
     @Override

@@ -49,17 +49,6 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    private static final RaftConfig CONFIG = RaftConfig.builder()
-            .electionTimeout(Duration.ofSeconds(5))
-            .heartbeatInterval(Duration.ofMillis(100))
-            .leaseReads(true)
-            .divergenceInterval(16) // compares the versions' hashes many times in a short test
-            .snapshots(SnapshotConfig.builder()
-                    .everyEntries(1L << 40)
-                    .trailingEntries(0)
-                    .build())
-            .build();
-
     private final Map<Integer, Counters> counters = new ConcurrentHashMap<>();
     private final Kind kind;
     private final Counters.Version version;
@@ -113,11 +102,24 @@ public final class Server implements AutoCloseable {
         return host;
     }
 
+    private RaftConfig config() {
+        return RaftConfig.builder()
+                .electionTimeout(version.electionTimeout())
+                .heartbeatInterval(Duration.ofMillis(100))
+                .leaseReads(true)
+                .divergenceInterval(16) // compares the versions' hashes many times in a short test
+                .snapshots(SnapshotConfig.builder()
+                        .everyEntries(1L << 40)
+                        .trailingEntries(0)
+                        .build())
+                .build();
+    }
+
     private RaftEndpoint.Builder startNode(int id, List<URI> peers) {
         RaftNode.Builder builder = RaftNode.builder()
                 .cluster(CLUSTER)
                 .id(id)
-                .config(CONFIG)
+                .config(config())
                 .storage(FileStorage.open(directory.resolve("raft")))
                 .transport(transport)
                 .stateMachine(stateMachine(0));
@@ -131,7 +133,7 @@ public final class Server implements AutoCloseable {
         host = RaftHost.builder()
                 .cluster(CLUSTER)
                 .id(id)
-                .config(CONFIG)
+                .config(config())
                 .storage(SharedFileStorage.open(directory.resolve("raft")))
                 .transport(transport)
                 .stateMachines(this::stateMachine)

@@ -108,10 +108,16 @@ final class Deployment {
         startSelfManaged("waiting", 1, "1=$waiting_peer,2=$absent_peer,3=$absent");
         for (int id = 1; id <= 2; id++) {
             startKvStore(
-                    "explicit" + id, 1, "--explicit-bootstrap --peers 1=$explicit" + id + "_peer", new StringWriter());
+                    "explicit" + id,
+                    1,
+                    "--explicit-bootstrap --election-timeout 5s --peers 1=$explicit" + id + "_peer",
+                    new StringWriter());
             storeFirstEntryWithEmptySeat(id);
             startKvStore(
-                    "window" + id, id, "--peers 1=$window1_peer,2=$window2_peer,3=$absent_peer", new StringWriter());
+                    "window" + id,
+                    id,
+                    "--election-timeout 5s --peers 1=$window1_peer,2=$window2_peer,3=$absent_peer",
+                    new StringWriter());
         }
         coordination = CoordinationServer.host(
                         directory.resolve("coordination"), uri("coordination"), uri("coordination_peer"))
@@ -162,7 +168,7 @@ final class Deployment {
     }
 
     private void startKvStore(int id) {
-        String options = "--json --ui --lease-reads --peers 1=$kv1_peer";
+        String options = "--json --ui --lease-reads --election-timeout 5s --peers 1=$kv1_peer";
         if (id == 1) {
             startKvStore("kv1", id, options, kvStoreOutput);
         } else {
@@ -186,12 +192,13 @@ final class Deployment {
         }
     }
 
+    /** These servers keep the default election timeout, because they listen for five of them before they bootstrap. */
     private void startSelfManaged(String name, int id, String peers) {
         startKvStore(name, id, "--self-managed --voters 5 --peers " + peers, new StringWriter());
     }
 
     private void startKvStore(String name, int id, String options, StringWriter output) {
-        String[] arguments = words("server %s --election-timeout 5s --id %d --listen %s --http %s --data $dir/%s"
+        String[] arguments = words("server %s --id %d --listen %s --http %s --data $dir/%s"
                 .formatted(
                         options,
                         id,

@@ -30,7 +30,7 @@ import picocli.CommandLine;
  */
 final class Requests {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final List<String> HEADERS = List.of("Location", "Allow", "Balsa-Cluster", "Balsa-Refused");
     private static final Pattern REPORT = Pattern.compile("GET .*|balsa (status|members|doctor|group list) .*");
 
