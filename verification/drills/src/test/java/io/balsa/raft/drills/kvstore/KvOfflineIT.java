@@ -18,13 +18,14 @@ import org.junit.jupiter.api.io.TempDir;
 @DisplayName("KvOfflineIT: kvstore.jar on a machine without a network")
 final class KvOfflineIT {
 
-    private static final List<String> ONLY_LOOPBACK =
-            List.of("sh", "-c", "exec unshare --map-root-user --net sh -c 'ip link set lo up && exec \"$@\"' sh \"$@\"", "sh");
+    private static final List<String> ONLY_LOOPBACK = List.of(
+            "sh", "-c", "exec unshare --map-root-user --net sh -c 'ip link set lo up && exec \"$@\"' sh \"$@\"", "sh");
 
     @Test
     @DisplayName("starts a server without a warning")
     void startsWithoutWarnings(@TempDir Path directory) throws IOException {
-        int probe = Launcher.program("true").wrappedIn(ONLY_LOOPBACK).run(directory).exitCode();
+        int probe =
+                Launcher.program("true").wrappedIn(ONLY_LOOPBACK).run(directory).exitCode();
         assumeTrue(probe == 0, "no network namespace can be created here");
         Launcher launcher = Jar.launcher("server", "--id", "1", "--peers", "1=http://127.0.0.1:7001")
                 .with("--listen", "127.0.0.1:7001", "--http", "127.0.0.1:8001")
