@@ -30,7 +30,7 @@ import tools.jackson.databind.JsonNode;
 public final class LocalCluster implements AutoCloseable {
 
     private static final String MAIN_CLASS = "io.balsa.raft.examples.kvstore.KvStoreMain";
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final int START_ATTEMPTS = 3;
 
