@@ -27,10 +27,12 @@ import org.junit.jupiter.api.Timeout;
 class StalledCommandTest {
 
     private final CompletableFuture<byte[]> released = new CompletableFuture<>();
-    
+
     /** A node looks for stalls once per election timeout. A sole voter keeps its leadership when one expires. */
     private final Nodes nodes = new Nodes("stuck")
-            .config(config -> config.electionTimeout(Duration.ofMillis(100)).silenceThreshold(Duration.ofMillis(200)).maxSyncDelay(Duration.ofMinutes(1)));
+            .config(config -> config.electionTimeout(Duration.ofMillis(100))
+                    .silenceThreshold(Duration.ofMillis(200))
+                    .maxSyncDelay(Duration.ofMinutes(1)));
 
     @AfterEach
     void stop() {

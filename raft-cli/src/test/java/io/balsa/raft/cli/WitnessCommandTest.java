@@ -126,6 +126,11 @@ class WitnessCommandTest {
                 List<String> command = explicit
                         ? List.of("bootstrap", "--cluster", servers)
                         : List.of("doctor", "--wait=30s", "--cluster", servers);
+                // A new JVM can take longer for its first reply than the bootstrap waits.
+                await().until(() ->
+                        InProcess.run(BalsaMain.commandLine(), List.of("status", "--cluster", addresses.get(3)))
+                                        .exitCode()
+                                == 0);
 
                 InProcess.run(BalsaMain.commandLine(), command).succeeded();
 

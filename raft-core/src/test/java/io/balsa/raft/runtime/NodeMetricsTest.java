@@ -64,7 +64,8 @@ class NodeMetricsTest {
             get(leader.read(ReadPolicy.LOCAL, () -> 1));
             assertThat(leader.propose(new byte[1001])).isCompletedExceptionally();
             await().until(() -> leader.metrics().peers().stream()
-                            .allMatch(peer -> peer.roundTrip().isPresent() && peer.lagEntries().orElseThrow() == 0)
+                            .allMatch(peer -> peer.roundTrip().isPresent()
+                                    && peer.lagEntries().orElseThrow() == 0)
                     && leader.metrics().snapshots().taken() > 0);
 
             RaftMetrics now = leader.metrics();

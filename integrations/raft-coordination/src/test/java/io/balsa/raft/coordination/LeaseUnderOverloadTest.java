@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.fixtures.nodes.Nodes;
@@ -73,7 +74,12 @@ class LeaseUnderOverloadTest {
         }
     }
 
-    private final Nodes nodes = new Nodes("overload").config(config -> config.forwardProposals(true));
+    /** The default timing, from which the limits of an overload follow. */
+    private final Nodes nodes = new Nodes("overload")
+            .config(config -> config.electionTimeout(RaftConfig.defaults().electionTimeout())
+                    .heartbeatInterval(RaftConfig.defaults().heartbeatInterval()))
+            .config(config -> config.forwardProposals(true));
+
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final Map<Place, Client> clients = new EnumMap<>(Place.class);
     private final AtomicInteger writes = new AtomicInteger();

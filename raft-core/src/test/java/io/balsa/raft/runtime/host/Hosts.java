@@ -40,8 +40,10 @@ final class Hosts implements AutoCloseable {
     final Map<Long, RaftHost> running = new ConcurrentSkipListMap<>();
     final Map<Long, MemoryHostStorage> stores = new TreeMap<>();
     final CountDownLatch unblocked = new CountDownLatch(1);
-    final RaftConfig.Builder config =
-            RaftConfig.builder().electionTimeout(Timeouts.ABOVE_PAUSES).silenceThreshold(Timeouts.ABOVE_PAUSES).heartbeatInterval(Duration.ofMillis(20));
+    final RaftConfig.Builder config = RaftConfig.builder()
+            .electionTimeout(Timeouts.ABOVE_PAUSES)
+            .silenceThreshold(Timeouts.ABOVE_PAUSES)
+            .heartbeatInterval(Duration.ofMillis(20));
     Consumer<RaftHost.Builder> settings = builder -> {};
     volatile long faultyHost;
 

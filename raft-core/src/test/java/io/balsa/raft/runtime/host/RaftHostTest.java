@@ -64,7 +64,8 @@ final class RaftHostTest {
         hosts.start(2).create(1, THREE).join();
 
         eventually(() -> assertThat(hosts.running.values())
-                .allSatisfy(host -> assertThat(host.group(1).health().toString()).contains("it waits for node 3.")));
+                .allSatisfy(
+                        host -> assertThat(host.group(1).health().toString()).contains("it waits for node 3.")));
 
         assertThat(hosts.host(1).group(1).status().term()).isZero();
     }
@@ -79,7 +80,7 @@ final class RaftHostTest {
         }
 
         assertThat(hosts.add(2, 5)).isEqualTo(5);
-        
+
         assertThat(hosts.host(1).group(1).status().term()).isZero();
 
         hosts.start(3).create(1, Hosts.THREE).join();
@@ -305,10 +306,12 @@ final class RaftHostTest {
     @Test
     @DisplayName("a quiescent group returns to its preferred host when that host's drain ends")
     void endOfADrainWakesPreferringGroups() {
-        // A preferred host must first stay ready for several election timeouts. An extra election only delays this test.
+        // A preferred host must first stay ready for several election timeouts. An extra election only delays this
+        // test.
         hosts.config.transferToPreferred(true).electionTimeout(Duration.ofMillis(300));
         hosts.startThree(1);
-        eventually(() -> assertThat(hosts.leader(0).membership().setPriority(1, 9)).succeedsWithin(Duration.ofMinutes(1)));
+        eventually(
+                () -> assertThat(hosts.leader(0).membership().setPriority(1, 9)).succeedsWithin(Duration.ofMinutes(1)));
         eventually(() -> assertThat(hosts.leaderId(0)).isEqualTo(1));
         eventually(() -> assertThat(hosts.host(1).drain().join().failed()).isEmpty());
         hosts.awaitQuiescence();

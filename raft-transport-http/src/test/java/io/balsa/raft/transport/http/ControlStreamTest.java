@@ -86,19 +86,17 @@ class ControlStreamTest {
             }
             nodes.start(builder);
         }
-        await()
-                .until(() -> nodes.all().stream().allMatch(node -> node.health().ready()));
+        await().until(() -> nodes.all().stream().allMatch(node -> node.health().ready()));
         RaftNode leader = nodes.leader();
         long term = leader.status().term();
 
         links.forEach(NarrowLink::block);
         CompletableFuture<?> blocked = leader.propose(new byte[100_000]);
 
-        await()
-                .until(() -> nodes.all().stream()
-                        .anyMatch(node -> !node.equals(leader)
-                                && node.status().isLeader()
-                                && node.status().term() > term));
+        await().until(() -> nodes.all().stream()
+                .anyMatch(node -> !node.equals(leader)
+                        && node.status().isLeader()
+                        && node.status().term() > term));
         assertThat(blocked).failsWithin(TIMEOUT);
     }
 

@@ -171,8 +171,8 @@ class MountedExecutorTest {
         static final int LIMIT = 6;
 
         public static void main(String[] args) throws Exception {
-            UnaryOperator<HttpTransport.Builder> security =
-                    settings -> Server.impatient(args.length == 0 ? settings : settings.tls(Tls.sharedSecret(Path.of(args[0]))));
+            UnaryOperator<HttpTransport.Builder> security = settings ->
+                    Server.impatient(args.length == 0 ? settings : settings.tls(Tls.sharedSecret(Path.of(args[0]))));
             MountedExecutorTest test = new MountedExecutorTest();
             try {
                 HttpTransport transport = security.apply(builder()).build();

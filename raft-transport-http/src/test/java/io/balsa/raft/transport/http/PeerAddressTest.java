@@ -108,17 +108,19 @@ class PeerAddressTest {
     @Test
     @Tag("long")
     void isDialledOnlyOnDemandForANonMember() {
-        
+
         try (Server impatient = Server.start(1, Server::impatient);
                 Server two = Server.start(2, Server::impatient)) {
             advertiseTo(two, impatient);
             awaitDelivery(impatient, two, 1);
             AtomicLong before = new AtomicLong();
 
-            await("the end of keep-alives").pollInterval(Server.IMPATIENT_SILENCE_TIMEOUT).until(() -> {
-                long bytes = two.link().received().bytes();
-                return before.getAndSet(bytes) == bytes;
-            });
+            await("the end of keep-alives")
+                    .pollInterval(Server.IMPATIENT_SILENCE_TIMEOUT)
+                    .until(() -> {
+                        long bytes = two.link().received().bytes();
+                        return before.getAndSet(bytes) == bytes;
+                    });
 
             awaitDelivery(impatient, two, 2);
         }

@@ -53,7 +53,10 @@ final class FaultyCluster implements AutoCloseable {
     private final VersionHistory history = new VersionHistory();
     private final Map<Long, Server> servers = new ConcurrentHashMap<>();
     private final List<Thread> callers = new ArrayList<>();
+
+    /** The faults must cause elections, and the check accepts any number of them. */
     private final Nodes nodes = new Nodes("views")
+            .config(config -> config.electionTimeout(Duration.ofMillis(600)).heartbeatInterval(Duration.ofMillis(60)))
             .config(config -> config.leaseReads(true)
                     .forwardProposals(true)
                     .snapshots(SnapshotConfig.builder()
@@ -61,6 +64,7 @@ final class FaultyCluster implements AutoCloseable {
                             .minLogPercent(0)
                             .trailingEntries(0)
                             .build()));
+
     private volatile boolean deafens;
     private volatile boolean done;
 

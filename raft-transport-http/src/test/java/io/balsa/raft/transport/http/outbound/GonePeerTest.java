@@ -5,11 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.transport.http.HttpTransport;
 import io.balsa.raft.transport.http.Server;
 import io.balsa.raft.transport.http.SilentPeer;
 import java.io.IOException;
-import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
