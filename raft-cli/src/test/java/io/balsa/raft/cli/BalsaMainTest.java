@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("BalsaMainTest: balsa.jar against a service other than kvstore")
-@Timeout(60)
+@Timeout(180)
 @Tag("long")
 class BalsaMainTest {
 

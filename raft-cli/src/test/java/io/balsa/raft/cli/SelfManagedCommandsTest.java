@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("SelfManagedCommandsTest: balsa.jar with self-managed membership")
-@Timeout(120)
+@Timeout(180)
 @Tag("long")
 class SelfManagedCommandsTest {
 

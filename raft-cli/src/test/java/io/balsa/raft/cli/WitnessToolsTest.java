@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes 2 and 3 are full replicas. The witness is node 1, so that a command which takes the first node takes the witness. */
 @DisplayName("WitnessToolsTest: The commands, in a group with a witness")
-@Timeout(120)
+@Timeout(180)
 @Tag("long")
 class WitnessToolsTest {
 

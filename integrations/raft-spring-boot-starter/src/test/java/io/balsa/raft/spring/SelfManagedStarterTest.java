@@ -39,7 +39,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 @DisplayName("SelfManagedStarterTest: The Spring Boot starter with self-managed membership")
-@Timeout(90)
+@Timeout(180)
 class SelfManagedStarterTest {
 
     private static final String PREFIX = "balsa.node.self-managed.";

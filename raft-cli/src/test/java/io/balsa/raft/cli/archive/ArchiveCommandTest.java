@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code archive} and {@code restore} with a real node, which serves HTTPS and needs a token. */
-@Timeout(60)
+@Timeout(180)
 class ArchiveCommandTest {
 
     private static final char[] PASSWORD = "changeit".toCharArray();

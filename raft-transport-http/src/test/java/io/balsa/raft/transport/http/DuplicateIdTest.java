@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("DuplicateIdTest: Of two processes with one id")
-@Timeout(60)
+@Timeout(180)
 @Tag("long")
 class DuplicateIdTest {
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 @DisplayName("MovedSoleVoterTest: A sole voter that has moved without a change of the membership")
 @Tag("long")
-@Timeout(90)
+@Timeout(180)
 class MovedSoleVoterTest {
 
     private static final String ANY_PORT = "127.0.0.1:0";

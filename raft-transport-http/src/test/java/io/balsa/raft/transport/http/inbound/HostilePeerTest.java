@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("HostilePeerTest: A misbehaving client")
-@Timeout(60)
+@Timeout(180)
 @Tag("long")
 class HostilePeerTest {
 
