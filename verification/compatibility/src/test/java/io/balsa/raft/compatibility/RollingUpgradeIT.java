@@ -40,6 +40,8 @@ class RollingUpgradeIT {
     @AutoClose
     private MixedCluster cluster;
 
+    private Build upgraded;
+
     @Test
     @DisplayName("replaces it host by host, and applies each command of old and new clients once")
     void upgradesHosts() throws IOException {
@@ -55,12 +57,13 @@ class RollingUpgradeIT {
 
     private void upgradesUnderClients(Server.Kind kind) throws IOException {
         Build release = Build.latestRelease();
+        upgraded = CURRENT.withSqliteDriverOf(release);
         cluster = new MixedCluster(kind, Alarms.class, 3, directory);
         cluster.bootstrap(release, List.of(release, CURRENT));
         cluster.lead(3);
         runTools();
 
-        leadFromSnapshot(1, CURRENT); // old leader, new follower
+        leadFromSnapshot(1, upgraded); // old leader, new follower
         assertNewLevelRefused();
         leadFromSnapshot(2, release); // new leader, old follower
 
@@ -81,7 +84,7 @@ class RollingUpgradeIT {
         cluster.tellClients("start-load");
         cluster.groups().forEach(group -> cluster.activate(group, Levels.LATEST_LIBRARY));
         cluster.tellClients("stop-load");
-        leadFromSnapshot(1, CURRENT);
+        leadFromSnapshot(1, upgraded);
         runTools();
         assertThat(verify()).containsExactly("agrees", "agrees", "agrees");
     }
@@ -90,7 +93,7 @@ class RollingUpgradeIT {
     private void upgrade(int id) throws IOException {
         cluster.lead(id);
         underLoad(() -> cluster.terminate(id));
-        cluster.start(id, CURRENT);
+        cluster.start(id, upgraded);
         cluster.lead(id);
     }
 
