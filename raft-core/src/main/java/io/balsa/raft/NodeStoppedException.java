@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-/** The request was not accepted because the node is closed, not started, failed or {@linkplain RaftHealth.Kind#CONTRADICTED contradicted}; see {@link #getCause}. */
+/** The request was not accepted because the node is closed, not started, failed, {@linkplain RaftHealth.Kind#STUCK stuck} or {@linkplain RaftHealth.Kind#CONTRADICTED contradicted}; see {@link #getCause}. */
 public final class NodeStoppedException extends RaftException {
 
     private static final long serialVersionUID = 1L;

@@ -8,7 +8,7 @@ import java.util.Objects;
  *
  * @param live whether the node is running; if not, restart it
  * @param ready whether it can serve: it is a member, knows a leader, has caught up since it started, lags by less than
- *     {@link RaftConfig#silenceThreshold}, is not in quarantine, has its vote back if it lost data, is not contradicted,
+ *     {@link RaftConfig#silenceThreshold}, is not in quarantine or stuck, has its vote back if it lost data, is not contradicted,
  *     is not a restored or forced sole voter beside a leader of another history, and its disk and its
  *     consensus, apply and load threads make progress
  * @param problems conditions that need an operator's attention; empty if healthy
@@ -121,7 +121,15 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
          */
         LOSSY_VALUE,
         /** The function of a table's index has thrown for a stored row, so every read of that index throws. The node stays ready. */
-        UNREADABLE_INDEX
+        UNREADABLE_INDEX,
+        /** The state machine has thrown at an entry, and the group has not decided for an election timeout whether that entry fails. */
+        AWAITS_VERDICT,
+        /** The state machine has thrown at an entry that another node has applied. The node votes, but serves nothing until it runs a corrected build. */
+        STUCK,
+        /** The state is being rebuilt from a snapshot and the log, because a failed command may have changed it. */
+        REBUILDING,
+        /** The {@link TimedStateMachine} has thrown while it ran its timers, so timers and log time have stopped. The node stays ready. */
+        TIMERS_STOPPED
     }
 
     /**

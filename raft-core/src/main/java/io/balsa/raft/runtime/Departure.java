@@ -4,6 +4,7 @@ import io.balsa.raft.runtime.consensus.QuorumWatch;
 import io.balsa.raft.runtime.feature.forwarding.ForwardedIntake;
 import io.balsa.raft.runtime.feature.forwarding.Forwarder;
 import io.balsa.raft.runtime.feature.time.Timekeeper;
+import io.balsa.raft.runtime.feature.verdict.VerdictKeeper;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,6 +20,7 @@ record Departure(
         Optional<Forwarder> forwarder,
         Optional<QuorumWatch> quorum,
         Optional<Timekeeper> timekeeper,
+        VerdictKeeper verdicts,
         Runnable wake) {
 
     /** Stops forwarding. Call it before the transfer, after which this node would forward commands that it cannot wait for. */
@@ -44,6 +46,12 @@ record Departure(
                 .filter(Timekeeper::hasDeadline)
                 .map(part -> woken(part.finish()))
                 .orElse(CompletableFuture.completedFuture(null));
+    }
+
+    /** Spares the next leader an operator's decision on an entry that throws. Call it after {@link #finishLogTime}. */
+    CompletableFuture<Void> finishVerdicts() {
+        CompletableFuture<Void> finished = verdicts.finish();
+        return finished.isDone() ? finished : woken(finished);
     }
 
     private CompletableFuture<Void> woken(CompletableFuture<Void> future) {

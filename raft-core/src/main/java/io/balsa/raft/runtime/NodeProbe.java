@@ -130,6 +130,11 @@ record NodeProbe(
     }
 
     @Override
+    public void onThrown(long index, Throwable thrown) {
+        outer.onThrown(index, thrown);
+    }
+
+    @Override
     public void onCleared() {
         outer.onCleared();
     }

@@ -9,6 +9,7 @@ import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.door.Profile;
 import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.Patience;
+import io.balsa.raft.runtime.request.SkipOutcome;
 import io.balsa.raft.runtime.telemetry.StateMeter;
 import java.time.Duration;
 import java.util.List;
@@ -47,6 +48,16 @@ record OwnDoor(NodeRequests direct, NodeReports reports) implements NodeDoor {
     @Override
     public CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
         return direct.awaitChange(query, known, maxWait);
+    }
+
+    @Override
+    public CompletableFuture<SkipOutcome> skip(long index, boolean isForced) {
+        return direct.lifecycle().ask(node -> node.skip(index, isForced));
+    }
+
+    @Override
+    public long thrownCount() {
+        return reports.thrownCount();
     }
 
     @Override

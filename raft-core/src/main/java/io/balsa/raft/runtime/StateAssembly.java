@@ -27,6 +27,7 @@ import io.balsa.raft.runtime.feature.history.HistoryParts;
 import io.balsa.raft.runtime.feature.history.HistoryProbes;
 import io.balsa.raft.runtime.feature.history.PeerLinks;
 import io.balsa.raft.runtime.feature.history.Stamper;
+import io.balsa.raft.runtime.feature.verdict.VerdictLog;
 import io.balsa.raft.runtime.log.CommitRecorder;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.state.GroupState;
@@ -46,6 +47,7 @@ final class StateAssembly {
     final Quarantine quarantine;
     final ReplicatedState replicated;
     final GroupLog groupLog;
+    final VerdictLog verdictLog = new VerdictLog();
     final RaftCore core;
     final CommitRecorder commits;
     final HistoryParts history;
@@ -119,7 +121,11 @@ final class StateAssembly {
     }
 
     private GroupLog groupLog(StoredState stored, long evidence) {
-        GroupLog recovered = new GroupLog(parts.storage(), stored, database.flatMap(Database::resumable));
+        GroupLog recovered = new GroupLog(
+                parts.storage(),
+                stored,
+                database.flatMap(Database::resumable),
+                identity.witness() ? _ -> {} : verdictLog::onAppended);
         recovered.recallCommitted(evidence);
         return recovered;
     }
@@ -166,6 +172,7 @@ final class StateAssembly {
                         replica.wakeConsensus),
                 levels,
                 parts.options().sessionLimits());
+        state.failures().whenThrown(seams.probe()::onThrown);
         state.time().warnTo(warning -> parts.log().warn("{}", warning));
         state.failures()
                 .whenWritesAreKept(() -> parts.log()

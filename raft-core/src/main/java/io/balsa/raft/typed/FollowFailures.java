@@ -18,7 +18,8 @@ record FollowFailures(ServiceChannel channel, Class<?> consumer) implements Cons
             warn(failure);
         } else if (channel instanceof NodeChannel local) {
             // A pending request fails alike whether its node is closed or fails, so only the node has the reason.
-            if (local.node().health().has(RaftHealth.Kind.CONTRADICTED)) {
+            RaftHealth health = local.node().health();
+            if (health.has(RaftHealth.Kind.CONTRADICTED) || health.has(RaftHealth.Kind.STUCK)) {
                 warn(failure);
             } else {
                 var _ = local.node().terminated().whenComplete((closed, cause) -> {

@@ -69,6 +69,7 @@ final class LevelTableTest {
             case COMPARED_WRITES -> "compare what they write";
             case SKIPPED_TOKENS -> "skip ahead";
             case LOGGED_SKIPS -> "logs a record of each";
+            case VERDICTS -> "by a verdict";
         };
     }
 }

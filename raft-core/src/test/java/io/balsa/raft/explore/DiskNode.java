@@ -230,7 +230,7 @@ final class DiskNode {
                                 : first),
                 stored.identity(),
                 isFirst && scope.has(Option.EARLIER_ENTRY) ? Set.of() : INITIAL.voters());
-        log = new GroupLog(storage, stored, Optional.empty());
+        log = new GroupLog(storage, stored, Optional.empty(), _ -> {});
         log.recallCommitted(origin.heardOf());
         Bootstrapping bootstrapping = new Bootstrapping(
                 origin.marked(),

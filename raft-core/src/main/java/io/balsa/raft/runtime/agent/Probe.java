@@ -60,6 +60,9 @@ public interface Probe {
     /** The command at this index returned this result. Called by the apply agent. */
     default void onApplied(EntryRun run, long index, byte[] result) {}
 
+    /** The entry at this index has thrown, and waits for a verdict. Called by the apply agent. */
+    default void onThrown(long index, Throwable thrown) {}
+
     /** A snapshot up to this position is about to be written. Called by the snapshot agent. */
     default void onSnapshotBegun(LogPosition last) {}
 
@@ -75,7 +78,7 @@ public interface Probe {
     /** A durable state machine continues after this position. Called before any entry is applied. */
     default void onResumed(LogPosition last) {}
 
-    /** A corrupt database was cleared, and the log is applied again from its start. Called by the apply agent. */
+    /** The state was cleared for a rebuild, and the log is applied again from its start. Called by the apply agent. */
     default void onCleared() {}
 
     /** A lease read was served at this index or later, and the lease still held. Called by the thread that ran the query. */

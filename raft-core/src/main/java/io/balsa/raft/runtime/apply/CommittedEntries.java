@@ -68,6 +68,16 @@ public final class CommittedEntries {
         }
     }
 
+    /** Frees all parts, because the apply agent will not get to them soon, and other groups share the budget. Called by that agent. */
+    void releaseAll() {
+        releaseBefore(Long.MAX_VALUE);
+    }
+
+    /** Called by the apply agent. */
+    boolean holdsParts() {
+        return !queued.isEmpty() || !waiting.isEmpty();
+    }
+
     /** Offers the queued parts in order, until the call refuses one. Called by the apply agent. */
     void offerTo(NextCall call) {
         queued.drainTo(waiting);

@@ -69,6 +69,11 @@ public final class LocalSnapshots {
         return underWay;
     }
 
+    /** The index of the snapshot from which a rebuild would start; 0 if there is none. */
+    long newestIndex() {
+        return publisher.newestIndex();
+    }
+
     /** Treats a snapshot that the state machine was restored from as if it had been taken here. */
     void adopt(SnapshotInfo snapshot, AppliedPosition position) {
         writer.announce(snapshot, trigger.trailingEntries(position));
@@ -211,6 +216,7 @@ public final class LocalSnapshots {
                     underWay = false;
                     if (result.info().isPresent() && backup.isEmpty()) {
                         trigger.taken(entries, bytes, applyNanos);
+                        library.application().forgetInitial();
                         onTaken.run();
                     }
                     result.info().ifPresent(info -> completer.complete(future, info));

@@ -48,8 +48,12 @@ final class RunApplier {
     }
 
     /** Applies the slice, or what fits into the turn. A batch continues up to the limit with the following runs, loaded or queued. */
-    void apply(RunSlice slice, long limit, List<EntryRun> loaded, ApplyTurn turn) {
-        EntryRun run = slice.run();
+    void apply(RunSlice whole, long maxIndex, List<EntryRun> loaded, ApplyTurn turn) {
+        EntryRun run = whole.run();
+        long limit = replicated.application().appliesBatches()
+                ? Math.min(maxIndex, replicated.failures().lastInCallWith(whole.first()))
+                : maxIndex;
+        RunSlice slice = limit < whole.last() ? new RunSlice(run, whole.first(), limit) : whole;
         pace.beforeCommands();
         if (replicated.isBatch(run, slice.first())) {
             applyAll(batchFrom(slice, limit, loaded), turn);

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.door;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.runtime.request.ApplyFailure;
+import io.balsa.raft.runtime.request.OpenEntry;
 import io.balsa.raft.runtime.request.StalledCommand;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,8 @@ import java.util.Optional;
  *
  * @param applyFailure empty unless the state machine has stopped the node
  * @param stalledCommand empty unless the apply thread of the running node has stalled inside a command
+ * @param openEntry empty unless the running node has waited long for a verdict, or is stuck
+ * @param firstFailed the first entry that a verdict has failed in the applied state, or 0. No later entry needs the skip setting once it is applied
  * @param skippedIndexes the indexes that this node is set to skip in its history, in ascending order
  * @param loggedSkips the indexes of the skipped commands whose record this node has applied, in ascending order
  * @param skipSetting the whole setting that skips commands, for all histories; empty if it is not set
@@ -21,6 +24,8 @@ import java.util.Optional;
 public record Diagnosis(
         Optional<ApplyFailure> applyFailure,
         Optional<StalledCommand> stalledCommand,
+        Optional<OpenEntry> openEntry,
+        long firstFailed,
         List<Long> skippedIndexes,
         List<Long> loggedSkips,
         String skipSetting,

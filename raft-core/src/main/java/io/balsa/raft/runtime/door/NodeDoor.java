@@ -10,6 +10,7 @@ import io.balsa.raft.runtime.feature.watch.PendingWatch;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.Patience;
+import io.balsa.raft.runtime.request.SkipOutcome;
 import io.balsa.raft.runtime.telemetry.StateMeter;
 import java.time.Duration;
 import java.util.List;
@@ -69,6 +70,13 @@ public interface NodeDoor {
     /** See {@link RaftNode#awaitChange}. */
     CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait);
 
+    /**
+     * Asks the leader to fail an entry that waits for a verdict (ADR 297). The request may be repeated.
+     *
+     * @param isForced whether to do so even if a node has shown the entry's success
+     */
+    CompletableFuture<SkipOutcome> skip(long index, boolean isForced);
+
     // --- watches of a caller that knows only the digest of the previous answer ---
 
     /** Whether one of the library's nodes is there to hold a watch. If not, the caller must poll. */
@@ -112,6 +120,9 @@ public interface NodeDoor {
 
     /** The same as {@code metrics().state().tables()}, and as cheap as {@link #queues}. */
     List<RaftMetrics.Table> tables();
+
+    /** How often an entry has thrown on this node since its start, and has then waited for a verdict. As cheap as {@link #queues}. */
+    long thrownCount();
 
     Optional<Profile> profile();
 

@@ -7,6 +7,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.metrics.RaftMetrics;
 import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.Patience;
+import io.balsa.raft.runtime.request.SkipOutcome;
 import io.balsa.raft.runtime.request.WrappedCalls;
 import io.balsa.raft.runtime.telemetry.StateMeter;
 import java.time.Duration;
@@ -93,6 +94,18 @@ record WrapperDoor(RaftNode wrapper) implements NodeDoor {
     @Override
     public Optional<Profile> profile() {
         return behind().flatMap(NodeDoor::profile);
+    }
+
+    @Override
+    public CompletableFuture<SkipOutcome> skip(long index, boolean isForced) {
+        return behind().map(node -> node.skip(index, isForced))
+                .orElseThrow(() ->
+                        new UnsupportedOperationException(wrapper.getClass().getName() + " cannot skip an entry"));
+    }
+
+    @Override
+    public long thrownCount() {
+        return behind().map(NodeDoor::thrownCount).orElse(0L);
     }
 
     @Override

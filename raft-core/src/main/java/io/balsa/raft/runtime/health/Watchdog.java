@@ -118,15 +118,16 @@ public final class Watchdog {
         return apply.stalled || restoreIsSlow;
     }
 
-    /** Whether a restore runs or waits for a thread, or a corrupt database is being rebuilt. */
+    /** Whether a restore runs or waits for a thread, or the state is being rebuilt. */
     public boolean isRestoring() {
-        return restoring.getAsBoolean() || rebuilding.getAsBoolean();
+        return restoring.getAsBoolean();
     }
 
     public boolean restoresForLong() {
         return restoreIsSlow && isRestoring();
     }
 
+    /** Whether a corrupt database is being rebuilt. */
     public boolean isRebuilding() {
         return rebuilding.getAsBoolean();
     }

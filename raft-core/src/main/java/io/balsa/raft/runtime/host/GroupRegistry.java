@@ -282,7 +282,9 @@ final class GroupRegistry extends AbstractAgent {
     CompletableFuture<RaftNode> restart(int id) {
         CompletableFuture<RaftNode> future = newFuture();
         Request reopen = new Request(id, () -> future.complete(reopen(id)), future);
-        submit(new Request(id, () -> stopThen(reopen, NodeRuntime::finishLogTime), future));
+        Function<NodeRuntime, CompletableFuture<Void>> finish =
+                node -> node.finishLogTime().thenCompose(_ -> node.finishVerdicts());
+        submit(new Request(id, () -> stopThen(reopen, finish), future));
         return future;
     }
 

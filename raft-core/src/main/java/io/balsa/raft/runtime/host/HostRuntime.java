@@ -178,6 +178,7 @@ public final class HostRuntime implements RaftHost {
                 closed = true;
                 drainOnClose();
                 recordTimeOnClose();
+                awaitVerdictsOnClose();
                 stop();
             }
         }
@@ -213,6 +214,17 @@ public final class HostRuntime implements RaftHost {
         if (shared.seams().scheduler().runsInBackground()) {
             long nowNanos = shared.seams().clock().nanoTime();
             await("record the log time", recorded, nowNanos + NodeRuntime.logTimeWaitNanos(parts.config()));
+        }
+    }
+
+    private void awaitVerdictsOnClose() {
+        CompletableFuture<Void> finished = onAllGroups(NodeRuntime::finishVerdicts);
+        if (shared.seams().scheduler().runsInBackground()) {
+            long nowNanos = shared.seams().clock().nanoTime();
+            await(
+                    "wait for verdicts",
+                    finished,
+                    nowNanos + parts.config().closeTimeout().toNanos() / 2);
         }
     }
 

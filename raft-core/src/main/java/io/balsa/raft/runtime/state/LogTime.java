@@ -52,6 +52,9 @@ public final class LogTime {
     private boolean changed = true; // whether the state may have changed since the deadline was published
     private volatile Deadline deadline = Deadline.NONE;
     private volatile boolean inactive;
+    private long lastRunIndex; // the last time entry whose timers have run
+    private volatile long failedIndex; // a later time entry that has failed; otherwise 0
+    private volatile long failedTerm;
 
     LogTime(Application application) {
         this.application = application;
@@ -102,16 +105,37 @@ public final class LogTime {
         enter(last.term());
     }
 
-    /** Applies a time entry. The result is the next deadline, so that the divergence check covers it. */
-    byte[] advance(long index, long elapsedMillis) {
+    /** Adds a time entry's interval. {@link #runTimers} or {@link #onFailed} must follow. */
+    void pass(long index, long elapsedMillis) {
         now = Math.max(1, Math.addExact(now, elapsedMillis)); // 0 means that time is not active
         timeIndex = index;
+    }
+
+    /** The result is the next deadline, so that the divergence check covers it. */
+    byte[] runTimers() {
         long next = TimedStateMachine.NO_DEADLINE;
         if (isUsed) {
-            next = application.advance(index, now);
+            next = application.advance(timeIndex, now);
             warnIfStuck(next);
         }
+        lastRunIndex = Math.max(lastRunIndex, timeIndex);
+        if (failedIndex != 0 && failedIndex <= lastRunIndex) {
+            failedIndex = 0;
+        }
         return ByteBuffer.allocate(Long.BYTES).putLong(next).array();
+    }
+
+    /** The timers of this time entry have thrown, or a verdict has failed it. A rebuild can come here again. */
+    void onFailed() {
+        failedTerm = Math.max(term, failedTerm());
+        if (timeIndex > Math.max(lastRunIndex, failedIndex)) {
+            failedIndex = timeIndex;
+        }
+    }
+
+    /** The last term in which a time entry has failed. Its leader appends no further one. Called by any thread. */
+    public long failedTerm() {
+        return failedTerm;
     }
 
     /** Warns if a deadline stays due. This is not an error, because a very long backlog of timers looks the same. */
@@ -147,6 +171,14 @@ public final class LogTime {
 
     /** Called by any thread. */
     Optional<RaftHealth.Problem> problem() {
+        long failed = failedIndex;
+        if (failed != 0) {
+            return Optional.of(new RaftHealth.Problem(
+                    RaftHealth.Kind.TIMERS_STOPPED,
+                    "the state machine threw while it ran its timers at index " + failed
+                            + ", so timers and log time have stopped. Each new leader tries them again;"
+                            + " deploy a corrected build"));
+        }
         if (!inactive) {
             return Optional.empty();
         }

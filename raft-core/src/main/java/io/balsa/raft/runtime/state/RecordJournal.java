@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * hold changes. A record with only progress is overwritten by the next one. Not thread-safe.
  *
  * <pre>
- *   u8   version: 1, or 2 if the progress ends with the log time
+ *   u8   version: 1, plus 1 if the progress ends with the log time, plus 2 if a {@link VerdictState} follows the progress
  *   u8   flags: 1 = has the replica part, 2 = has session changes
  *   u32  the record's key
  *   …    progress, then the flagged parts; with the replica part, any {@link TermStarts} come last
@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 public final class RecordJournal {
 
     private static final int VERSION = 1;
-    private static final int TIMED_VERSION = 2;
+    private static final int WITH_TIME = 1;
+    private static final int WITH_VERDICTS = 2;
     private static final int REPLICA = 1;
     private static final int SESSIONS = 2;
 
@@ -47,6 +48,7 @@ public final class RecordJournal {
 
     private SavedState.@Nullable Replica replica;
     private TermStarts terms = TermStarts.NONE;
+    private VerdictState verdicts = VerdictState.NONE; // of the last record that was read
     private int storedCount;
     private int nextKey;
     private long bytesBeforeNextKey;
@@ -71,7 +73,8 @@ public final class RecordJournal {
                 throw new IOException("record " + key + " is invalid: " + e.getMessage(), e);
             }
         }
-        return new SavedState(Objects.requireNonNull(progress), Objects.requireNonNull(replica), sessions, terms);
+        return new SavedState(
+                Objects.requireNonNull(progress), Objects.requireNonNull(replica), sessions, terms, verdicts);
     }
 
     private SavedState.Progress read(int key, byte[] record, SessionTable sessions) throws IOException {
@@ -81,14 +84,15 @@ public final class RecordJournal {
         }
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(record, 0, length));
         int version = in.readUnsignedByte();
-        if (version != VERSION && version != TIMED_VERSION) {
+        if (version < VERSION || version > VERSION + WITH_TIME + WITH_VERDICTS) {
             throw new IOException("a later release wrote it, in version " + version);
         }
         int flags = in.readUnsignedByte();
         if (in.readInt() != key || key != nextKey || (key == 0 && flags != (REPLICA | SESSIONS))) {
             throw corrupt("it is out of sequence");
         }
-        SavedState.Progress progress = SavedState.Progress.readFrom(in, version == TIMED_VERSION);
+        SavedState.Progress progress = SavedState.Progress.readFrom(in, ((version - VERSION) & WITH_TIME) != 0);
+        verdicts = ((version - VERSION) & WITH_VERDICTS) != 0 ? VerdictState.readFrom(in) : VerdictState.NONE;
         if ((flags & REPLICA) != 0) {
             replica = SavedState.Replica.readFrom(in);
         }
@@ -132,10 +136,15 @@ public final class RecordJournal {
     private Map<Long, byte[]> append(int flags, SavedState state) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(state.progress().time() > 0 ? TIMED_VERSION : VERSION);
+            out.writeByte(VERSION
+                    + (state.progress().time() > 0 ? WITH_TIME : 0)
+                    + (state.verdicts().isEmpty() ? 0 : WITH_VERDICTS));
             out.writeByte(flags);
             out.writeInt(nextKey);
             state.progress().writeTo(out);
+            if (!state.verdicts().isEmpty()) {
+                state.verdicts().writeTo(out);
+            }
             if ((flags & REPLICA) != 0) {
                 state.replica().writeTo(out);
             }
@@ -187,6 +196,9 @@ public final class RecordJournal {
             state.sessions().capture().writeTo(out);
             if (state.progress().time() > 0) {
                 out.writeLong(state.progress().time());
+            }
+            if (!state.verdicts().isEmpty()) {
+                state.verdicts().writeTo(out);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

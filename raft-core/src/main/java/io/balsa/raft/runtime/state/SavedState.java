@@ -16,10 +16,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** The library's state in a durable state machine, in the parts that a {@link RecordJournal} writes separately. */
-public record SavedState(Progress progress, Replica replica, SessionTable sessions, TermStarts terms) {
+public record SavedState(
+        Progress progress, Replica replica, SessionTable sessions, TermStarts terms, VerdictState verdicts) {
 
     public SavedState(Progress progress, Replica replica, SessionTable sessions) {
-        this(progress, replica, sessions, TermStarts.NONE);
+        this(progress, replica, sessions, TermStarts.NONE, VerdictState.NONE);
     }
 
     /**

@@ -52,7 +52,8 @@ final class TermStartsFormatTest {
                         Optional.empty(),
                         OptionalLong.empty()),
                 new SessionTable(),
-                terms);
+                terms,
+                VerdictState.NONE);
     }
 
     @Test

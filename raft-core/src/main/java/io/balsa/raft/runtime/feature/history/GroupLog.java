@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 
 /**
  * Tracks the {@link GroupState} along this node's log: the state that is known to be committed, and the later states
@@ -53,8 +54,10 @@ public final class GroupLog implements HistoryFacts {
     /**
      * Recovers the state. It starts from the state of a resuming database, or else from the newest snapshot, and then
      * scans the later log entries.
+     *
+     * @param scanned sees every run that may hold a verdict on an entry after the newest snapshot
      */
-    public GroupLog(Storage storage, StoredState stored, Optional<SavedState> resumed) {
+    public GroupLog(Storage storage, StoredState stored, Optional<SavedState> resumed, Consumer<EntryRun> scanned) {
         this.storage = storage;
         soleInitialVoter = stored.initialMembership()
                 .voters()
@@ -70,6 +73,10 @@ public final class GroupLog implements HistoryFacts {
             committedIndex = last.index();
         }
         initialStores = committed.initialStores();
+        LogPosition snapshot = stored.snapshot().map(SnapshotInfo::last).orElse(LogPosition.ZERO);
+        if (resumed.isPresent() && resumed.get().verdicts().lastVerdict() > snapshot.index()) {
+            last = snapshot; // a rebuild of the database would start there
+        }
         while (last.index() < stored.last().index()) {
             List<EntryRun> runs = storage.read(last.index() + 1, stored.last().index(), SCAN_BYTES);
             if (runs.isEmpty()) {
@@ -77,6 +84,7 @@ public final class GroupLog implements HistoryFacts {
                         "the storage reported entries up to " + stored.last() + " but returned none after " + last);
             }
             for (EntryRun run : runs) {
+                scanned.accept(run);
                 append(run, last.term());
                 last = run.lastPosition();
             }

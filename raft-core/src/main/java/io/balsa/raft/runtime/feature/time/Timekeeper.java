@@ -113,7 +113,7 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
     /**
      * Whether this node counts time in the current term. Counting starts once the node leads and the level of log time
      * is committed. The time without a leader is thus not counted, so an outage expires nothing. Neither is a
-     * migration, during which no lease can be renewed.
+     * migration, during which no lease can be renewed. Counting ends if the timers throw, because every further entry would need a verdict.
      */
     private boolean counts() {
         if (core.role() != RaftRole.LEADER) {
@@ -130,7 +130,7 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
             term = core.currentTerm();
         }
         leaveOutMigration();
-        return term == core.currentTerm();
+        return term == core.currentTerm() && time.failedTerm() != term;
     }
 
     private void leaveOutMigration() {

@@ -56,7 +56,7 @@ final class WatchedNode implements AutoCloseable {
         try {
             var _ = application.apply(new Command(1, 1, 1, ByteBuffer.wrap(command.getBytes(UTF_8))), (at, thrown) -> {
                 var unusedToo = application.changes().undo();
-                return thrown;
+                return (RuntimeException) thrown;
             });
         } catch (CommandFailedException undone) {
             // An outcome like any other.

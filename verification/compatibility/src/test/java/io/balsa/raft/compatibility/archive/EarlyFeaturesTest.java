@@ -50,6 +50,7 @@ class EarlyFeaturesTest {
             case SKIPPED_TOKENS -> Optional.empty(); // RestoredTokensTest pins the tokens at level 6
             case EXACT_VALUES -> Optional.empty(); // ExactValuesOnNodesTest pins the outcomes at level 6
             case LOGGED_SKIPS -> Optional.empty(); // no archive is opened with a skip; see FailedCommandsTest
+            case VERDICTS -> Optional.empty(); // an entry that threw had stopped its node; see FailedCommandsTest
             // These decide what a leader may append, what a frame must carry, or the form of a new snapshot.
             case HISTORY_IDS, FILE_SETS, POLICY_PAUSE, PINNED_VALUE_FORMAT, HASH_RESTARTS, TERM_STARTS ->
                 Optional.empty();

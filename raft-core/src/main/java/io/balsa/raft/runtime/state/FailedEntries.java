@@ -1,0 +1,53 @@
+package io.balsa.raft.runtime.state;
+
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/** The {@link VerdictState} of the applied state, as it changes. Apply thread only, unless noted. */
+final class FailedEntries {
+
+    private final ResultHashes hashes;
+    private final NavigableSet<Long> early = new TreeSet<>();
+    private volatile long firstFailed;
+    private long lastVerdict;
+
+    FailedEntries(ResultHashes hashes) {
+        this.hashes = hashes;
+    }
+
+    void onFailed(long index) {
+        firstFailed = firstFailed == 0 ? index : firstFailed;
+        early.add(index);
+        hashes.setComparable(false);
+    }
+
+    void onVerdict(long index, VerdictEntry.Verdict verdict) {
+        assert early.containsAll(verdict.failed().keySet()) : "the state should have failed all of " + verdict;
+        verdict.failed().keySet().forEach(early::remove);
+        lastVerdict = index;
+        hashes.setComparable(early.isEmpty());
+    }
+
+    /** Whether the state has failed this entry, whose verdict it has not reached. */
+    boolean contains(long index) {
+        return early.contains(index);
+    }
+
+    /** Called by any thread. */
+    long firstFailed() {
+        return firstFailed;
+    }
+
+    VerdictState capture() {
+        return firstFailed == 0 ? VerdictState.NONE : new VerdictState(firstFailed, lastVerdict, List.copyOf(early));
+    }
+
+    void load(VerdictState stored) {
+        firstFailed = stored.firstFailed();
+        lastVerdict = stored.lastVerdict();
+        early.clear();
+        early.addAll(stored.early());
+        hashes.setComparable(early.isEmpty());
+    }
+}
