@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -158,6 +159,32 @@ class RocksViewsTest {
 
             assertThatThrownBy(() -> call.run(() -> ask(handler))).isInstanceOf(CancellationException.class);
             assertThat(visited).hasValue(3);
+        }
+    }
+
+    @Test
+    void cancelledScanEndsAlthoughItsVisitorCatchesTheException() {
+        AtomicInteger caught = new AtomicInteger();
+        AtomicInteger visited = new AtomicInteger();
+        reader = view -> {
+            view.scan(new byte[0], (key, _) -> {
+                visited.incrementAndGet();
+                try {
+                    return view.get(key).isPresent();
+                } catch (CancellationException e) {
+                    return caught.incrementAndGet() > 0;
+                }
+            });
+            return 0L;
+        };
+
+        for (QueryHandler handler : List.of(capture(), (QueryHandler) machine)) {
+            visited.set(0);
+            caught.set(0);
+            Call call = Call.NONE.stoppedBy(new Cancellation(() -> visited.get() >= 3));
+
+            assertThatThrownBy(() -> call.run(() -> ask(handler))).isInstanceOf(CancellationException.class);
+            assertThat(caught).hasValue(1);
         }
     }
 

@@ -173,6 +173,12 @@ final class ReadConnection implements AutoCloseable {
             return ReadConnection.this.admit(sql, extent);
         }
 
+        /** So that an interruption ends them. */
+        @Override
+        public boolean watchesRows() {
+            return true;
+        }
+
         /** An entry or a snapshot may query the database too, and must not depend on a clock. */
         @Override
         public @Nullable QueryTimer timer() {

@@ -64,6 +64,29 @@ class QueryLimitsTest {
     }
 
     @Test
+    void hasNoFurtherRowsAfterACancellationThatTheQueryCatches() {
+        AtomicInteger rowsRead = new AtomicInteger();
+        Call call = Call.NONE.stoppedBy(new Cancellation(() -> rowsRead.get() > 10));
+
+        int caught = call.run(() -> machine.query(db -> {
+            int errors = 0;
+            try (PreparedStatement select = db.prepareStatement(COUNTING + "SELECT i FROM n");
+                    ResultSet rows = select.executeQuery()) {
+                for (boolean more = true; more && errors < 100; rowsRead.incrementAndGet()) {
+                    try {
+                        more = rows.next();
+                    } catch (SQLException e) {
+                        errors++;
+                    }
+                }
+            }
+            return errors;
+        }));
+
+        assertThat(caught).isOne();
+    }
+
+    @Test
     @Tag("long")
     void endsAtItsTimeout() {
         assertThatThrownBy(() -> machine.query(db -> withTimeout(db, ENDLESS)))
@@ -82,6 +105,7 @@ class QueryLimitsTest {
                 assertThat(rows.getLong(1)).isOne();
 
                 assertThatThrownBy(rows::next).isInstanceOf(SQLTimeoutException.class);
+                assertThat(rows.next()).isFalse();
 
                 return Sqlite.number(db, LONG_SUM);
             }

@@ -8,6 +8,7 @@ import java.lang.reflect.Proxy;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteErrorCode;
 
 /**
  * Shows a guard the errors of a result set, which reads pages as it advances. It is a proxy because the driver's statements accept
@@ -36,12 +37,24 @@ record WatchedRows(ResultSet rows, Guard guard, @Nullable LayoutMask mask) imple
             };
         } catch (SQLException e) {
             guard.failed(e);
+            if (e.getErrorCode() == SQLiteErrorCode.SQLITE_INTERRUPT.code) {
+                end(e);
+            }
             throw e;
         } catch (InvocationTargetException e) {
             if (e.getCause() instanceof SQLException failure) {
                 guard.failed(failure);
             }
             throw e.getCause();
+        }
+    }
+
+    /** SQLite would start the statement over at the next call, so a loop that catches the interruption would never end. */
+    private void end(SQLException interruption) {
+        try {
+            rows.close();
+        } catch (SQLException e) {
+            interruption.addSuppressed(e);
         }
     }
 }
