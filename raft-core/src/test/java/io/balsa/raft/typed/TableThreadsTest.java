@@ -14,6 +14,9 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateContents;
+import io.balsa.raft.call.Call;
+import io.balsa.raft.call.Cancellation;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.typed.TableMachines.Bare;
@@ -25,14 +28,17 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -53,6 +59,7 @@ class TableThreadsTest {
     private static final class Machine extends Bare {
         final transient Map<Long, Long> cache = new TreeMap<>();
         final StateTable<Long, Long> rows = declareTable("rows", Codec.int64(), Codec.int64());
+        final TableIndex<Long, Long> byValue = rows.index("by-value", (_, value) -> Key.of(value));
         final State<Long> counter = state(0L, Codec.int64());
         final StateTable<ByteBuffer, Long> byBytes = declareTable(
                 "rows-by-bytes", Codec.<ByteBuffer>of(key -> new byte[] {key.get(0)}, ByteBuffer::wrap), Codec.int64());
@@ -384,18 +391,12 @@ class TableThreadsTest {
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({
-        "write, table rows is written",
-        "set, the declared state is set",
-        "apply, apply is called",
-        "read, 'table rows, which the running command has written, is read'"
-    })
-    void commandThatWaitsForAnotherThreadsUseStopsTheNodeEvenIfItCatchesTheException(String use, String message) {
+    @CsvSource({"write, table rows is written", "set, the declared state is set", "apply, apply is called"})
+    void commandThatWaitsForAWriterStopsTheNodeEvenIfItCatchesTheException(String use, String message) {
         Supplier<Object> work = () -> switch (use) {
             case "write" -> rows.put(2L, 2L);
             case "set" -> machine.counter.set(1L);
-            case "apply" -> machine.apply(new Command(9, 1, ByteBuffer.allocate(0)));
-            default -> rows.get(2L);
+            default -> machine.apply(new Command(9, 1, ByteBuffer.allocate(0)));
         };
 
         CompletableFuture<Applied> command = propose(() -> {
@@ -425,7 +426,7 @@ class TableThreadsTest {
 
     @Tag("long")
     @Test
-    void readerDoesNotStopACommandThatMostlyComputes() {
+    void writerDoesNotStopACommandThatMostlyComputes() {
         var command = propose(() -> {
             rows.remove(1L);
             for (int round = 0; round < 40; round++) { // blocked for four seconds in all
@@ -437,9 +438,65 @@ class TableThreadsTest {
         });
         await().until(() -> rows.size() == 199);
 
-        assertThat(rows.contains(1L)).isFalse();
+        assertThatThrownBy(() -> rows.remove(2L)).hasMessageStartingWith(OUTSIDE);
 
         assertThat(command).succeedsWithin(PATIENCE);
+    }
+
+    @Tag("long")
+    @Test
+    void commandThatWaitsForAReaderIsReportedWithBothThreadsAndGoesOnOnceItStopsWaiting() {
+        CompletableFuture<Boolean> read = new CompletableFuture<>();
+        CompletableFuture<Boolean> givenUp = new CompletableFuture<>();
+        AtomicReference<String> runner = new AtomicReference<>();
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
+            var command = propose(() -> {
+                runner.set(Thread.currentThread().getName());
+                rows.remove(1L);
+                var _ = onOtherThread(() -> read.complete(rows.contains(1L)));
+                CompletableFuture.anyOf(read, givenUp).join();
+            });
+
+            await().until(() -> !log.containing("waits for thread").isEmpty()); // after five seconds
+            String health = node.health().toString();
+            givenUp.complete(true);
+
+            String waits = "thread \"other\" waits for thread \"" + runner.get() + "\"";
+            assertThat(health)
+                    .contains(
+                            "inside the command", waits, "table rows, which the running command has written, is read");
+            assertThat(log.containing(waits))
+                    .singleElement()
+                    .asString()
+                    .contains("The stack of " + runner.get(), "The stack of other", "StateTable.contains");
+            assertThat(command).succeedsWithin(PATIENCE);
+            assertThat(read).succeedsWithin(PATIENCE).isEqualTo(false);
+        } finally {
+            givenUp.complete(true);
+        }
+    }
+
+    @Test
+    void cancelledScanEndsAlthoughTheQueryCatchesItsException() {
+        List<Supplier<Iterator<?>>> scans = List.of(
+                rows::iterator,
+                () -> rows.range().iterator(),
+                () -> rows.range().keys().iterator(),
+                () -> machine.byValue.iterator(),
+                () -> machine.byValue.keys().iterator());
+
+        for (Supplier<Iterator<?>> scan : scans) {
+            AtomicBoolean isAbandoned = new AtomicBoolean();
+            Iterator<?> open =
+                    Call.NONE.stoppedBy(new Cancellation(isAbandoned::get)).run(scan::get);
+            assertThat(open.next()).isNotNull();
+
+            isAbandoned.set(true);
+
+            assertThatThrownBy(open::next).isInstanceOf(CancellationException.class);
+            assertThat(open.hasNext()).isFalse();
+            assertThatThrownBy(open::next).isInstanceOf(NoSuchElementException.class);
+        }
     }
 
     @Test

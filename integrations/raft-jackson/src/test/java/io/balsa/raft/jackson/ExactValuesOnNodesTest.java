@@ -67,8 +67,11 @@ final class ExactValuesOnNodesTest {
                 declareTable("accounts", Codec.int64(), JacksonCodec.canonical(Account.class));
         private final StateTable<Long, String> texts = declareTable("texts", Codec.int64(), Codec.utf8());
 
-        Service() {
+        private final transient CompletableFuture<Void> givenUp;
+
+        Service(CompletableFuture<Void> givenUp) {
             super(PROTOCOL);
+            this.givenUp = givenUp;
         }
 
         @Override
@@ -87,8 +90,10 @@ final class ExactValuesOnNodesTest {
                 case REMOVE -> accounts.remove(1L);
                 case PUT_HALF -> texts.put(1L, HALF);
                 case CATCH_ON_OTHER_THREAD ->
-                    CompletableFuture.runAsync(() -> Codec.utf8().encode(HALF), task -> new Thread(task).start())
+                    CompletableFuture.runAsync(
+                                    () -> Codec.utf8().encode(HALF), task -> new Thread(task, "other").start())
                             .exceptionally(ignored -> null)
+                            .applyToEither(givenUp, _ -> true)
                             .join();
                 case RETURN_PRECISE -> {
                     texts.put(1L, "applied");
@@ -112,11 +117,12 @@ final class ExactValuesOnNodesTest {
     @AutoClose
     private final Nodes nodes = new Nodes("c");
 
+    private final CompletableFuture<Void> givenUp = new CompletableFuture<>();
     private RaftNode node;
     private TypedClient<Step, Reply, String, Reply> client;
 
     private void startAt(int level) throws Exception {
-        node = nodes.start(nodes.builderAtLevelOne(1, 1).applicationLevels(1, 2).stateMachine(new Service()));
+        node = nodes.start(nodes.builderAtLevelOne(1, 1).applicationLevels(1, 2).stateMachine(new Service(givenUp)));
         client = PROTOCOL.client(nodes.leader());
         await().ignoreExceptions().until(() -> activate(level).library() == level);
     }
@@ -234,10 +240,15 @@ final class ExactValuesOnNodesTest {
     void aCommandCannotHideThatOnlyAnotherThreadRefusesAValue() throws Exception {
         startAt(6);
 
-        var _ = client.propose(Step.CATCH_ON_OTHER_THREAD);
+        var command = client.propose(Step.CATCH_ON_OTHER_THREAD);
 
-        assertThatThrownBy(() -> get(node.terminated()))
-                .hasMessageContaining("a value that its codec would change is encoded on thread");
+        try {
+            await().untilAsserted(() -> assertThat(node.health().toString())
+                    .contains("thread \"other\" waits for", "a value that its codec would change is encoded"));
+            assertThat(command).isNotDone();
+        } finally {
+            givenUp.complete(null);
+        }
     }
 
     private Levels activate(int library) throws Exception {

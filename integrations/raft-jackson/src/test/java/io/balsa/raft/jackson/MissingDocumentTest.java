@@ -2,7 +2,6 @@ package io.balsa.raft.jackson;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.Levels;
@@ -21,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +46,7 @@ final class MissingDocumentTest {
         final StateTable<Long, Document> rows =
                 declareTable("rows", Codec.int64(), JacksonCodec.canonical(Document.class));
 
+        final transient CompletableFuture<Document> givenUp = new CompletableFuture<>();
         volatile boolean decodesOnHelper;
 
         Store() {
@@ -62,7 +63,11 @@ final class MissingDocumentTest {
             see("command", command);
             see("helper", onNewThread(this::row));
             if (decodesOnHelper) {
-                see("helper's codec", onNewThread(Store::decodeNone));
+                see(
+                        "helper's codec",
+                        CompletableFuture.supplyAsync(Store::decodeNone, task -> new Thread(task, "other").start())
+                                .applyToEither(givenUp, document -> document)
+                                .join());
             }
             rows.put(1L, command.body().filter(JsonNode::isNumber).isPresent() ? command : NONE);
             see("row", row());
@@ -180,17 +185,23 @@ final class MissingDocumentTest {
 
     @Tag("long")
     @Test
-    void stopsANodeBelowLevel6WhoseCommandDecodesItOnAnotherThread() throws Exception {
+    void stallsANodeBelowLevel6WhoseCommandDecodesItOnAnotherThread() throws Exception {
         Store[] stores = {new Store(), new Store()};
         for (Store store : stores) {
             store.decodesOnHelper = true;
         }
         RaftNode leader = startOlder(nodes, stores);
 
-        var _ = PROTOCOL.client(leader).propose(NONE);
+        var command = PROTOCOL.client(leader).propose(NONE);
 
-        assertThatThrownBy(() -> get(leader.terminated()))
-                .hasMessageContaining("below library level 6, an absent Optional is decoded on thread");
+        try {
+            await().untilAsserted(() -> assertThat(
+                            nodes.all().stream().map(RaftNode::health).toList().toString())
+                    .contains("thread \"other\" waits for", "below library level 6, an absent Optional is decoded"));
+            assertThat(command).isNotDone();
+        } finally {
+            Stream.of(stores).forEach(store -> store.givenUp.complete(NONE));
+        }
     }
 
     /** Starts two of three members, and returns the leader. */

@@ -8,6 +8,7 @@ import io.balsa.raft.runtime.pacing.LagLimits;
 import io.balsa.raft.transport.TransportException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Detects agents that make no progress and a transport that has died (ADR 50). The core watches the disk.
@@ -28,6 +30,8 @@ public final class Watchdog {
     private record Sample(long position, long nanos) {
         static final Sample IDLE = new Sample(0, 0);
     }
+
+    private static final int MAX_WAITERS = 4; // in one report
 
     private final NodeParts parts;
     private final Clock clock;
@@ -52,6 +56,7 @@ public final class Watchdog {
             BooleanSupplier restoring,
             BooleanSupplier rebuilding,
             Supplier<Optional<String>> applyLocation,
+            Supplier<Map<Thread, String>> applyWaiters,
             LongSupplier queriesBlockedNanos) {
         this.queriesBlockedNanos = queriesBlockedNanos;
         this.rebuilding = rebuilding;
@@ -62,8 +67,9 @@ public final class Watchdog {
                 parts.config().silenceThreshold().toNanos(),
                 parts.config().electionTimeout().toNanos());
         long applyNanos = LagLimits.of(parts.config()).stallNanos();
-        this.apply = new Watched(apply, "the state machine, a query or a callback", applyNanos, applyLocation);
-        this.load = new Watched(load, "a read from the storage", thresholdNanos, Optional::empty);
+        this.apply =
+                new Watched(apply, "the state machine, a query or a callback", applyNanos, applyLocation, applyWaiters);
+        this.load = new Watched(load, "a read from the storage", thresholdNanos, Optional::empty, Map::of);
         reported = List.of(
                 this.apply,
                 this.load,
@@ -71,7 +77,8 @@ public final class Watchdog {
                         snapshots,
                         "a snapshot writer, the trial of a migration, an export or the storage",
                         thresholdNanos,
-                        Optional::empty));
+                        Optional::empty,
+                        Map::of));
         cycleDueNanos = clock.nanoTime();
     }
 
@@ -185,10 +192,17 @@ public final class Watchdog {
         private final String suspects;
         private final long limitNanos;
         private final Supplier<Optional<String>> location;
+        private final Supplier<Map<Thread, String>> waiters;
         private volatile Sample first = Sample.IDLE; // at the busy agent's current position
         private volatile boolean stalled; // at the last look
 
-        Watched(AbstractAgent agent, String suspects, long limitNanos, Supplier<Optional<String>> location) {
+        Watched(
+                AbstractAgent agent,
+                String suspects,
+                long limitNanos,
+                Supplier<Optional<String>> location,
+                Supplier<Map<Thread, String>> waiters) {
+            this.waiters = waiters;
             this.agent = agent;
             this.location = location;
             this.suspects = suspects;
@@ -213,7 +227,20 @@ public final class Watchdog {
 
         String sentence(long nowNanos) {
             return describe(agent.name(), busyNanos(nowNanos), suspects)
-                    + location.get().map(clause -> "; " + clause).orElse("");
+                    + location.get().map(clause -> "; " + clause).orElse("")
+                    + firstWaiters().map(this::describeWaiter).collect(Collectors.joining());
+        }
+
+        private Stream<Map.Entry<Thread, String>> firstWaiters() {
+            return waiters.get().entrySet().stream()
+                    .sorted(Map.Entry.comparingByKey(Comparator.comparing(Thread::getName)))
+                    .limit(MAX_WAITERS);
+        }
+
+        private String describeWaiter(Map.Entry<Thread, String> waiter) {
+            return "; thread \"" + waiter.getKey().getName() + "\" waits for thread \""
+                    + agent.thread().map(Thread::getName).orElse(agent.name())
+                    + "\", which must not wait for it in turn (" + waiter.getValue() + ")";
         }
 
         void report(long nowNanos) {
@@ -225,7 +252,11 @@ public final class Watchdog {
                         .warn(
                                 "{}{}",
                                 sentence,
-                                agent.thread().map(Watchdog::stackOf).orElse(""));
+                                Stream.concat(
+                                                agent.thread().stream(),
+                                                firstWaiters().map(Map.Entry::getKey))
+                                        .map(Watchdog::stackOf)
+                                        .collect(Collectors.joining()));
                 parts.events()
                         .emit(new ProblemEvent.Warning(parts.events().origin(), agent.name(), sentence, Map.of()));
             } else if (before && !stalled) {

@@ -1,9 +1,12 @@
 package io.balsa.raft.runtime.machine;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,7 @@ public final class ChangeThreads {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final AtomicLong change = new AtomicLong(); // odd while a change is open
+    private final Map<Thread, String> waiters = new ConcurrentHashMap<>();
     private @Nullable Thread runner; // published by the change's number
     private volatile BooleanSupplier isApplyThread = () -> false;
     private volatile @Nullable IllegalStateException misuse;
@@ -92,17 +96,29 @@ public final class ChangeThreads {
     }
 
     /**
-     * Waits until this change has ended, which proves that it did not need this thread. If it stays blocked instead, no outcome of the
-     * caller's work is safe, and the node must stop. A change that mostly computes is never stopped. An interrupt does not end the wait,
-     * because a command could catch the resulting exception and go on.
+     * Waits until this change has ended, which proves that it did not need this thread. If it does need it, both threads hang, and the
+     * report of the stall names them. An interrupt does not end the wait, because a command could catch the resulting exception and go on.
      *
      * @param use what this thread is about to do
      */
     public void awaitEnd(long number, String use) {
+        await(number, use, Long.MAX_VALUE);
+    }
+
+    /** Like {@link #awaitEnd}, before a write that is wrong either way. It stops the node if the change stays blocked, not if it computes. */
+    void awaitEndOrStop(long number, String use) {
+        await(number, use, PATIENCE_NANOS);
+    }
+
+    private void await(long number, String use, long patienceNanos) {
+        if (!isOpen(number) || isRunner()) {
+            return;
+        }
         boolean wasInterrupted = false;
         long blockedNanos = 0; // less the time for which the runner has run
+        waiters.put(Thread.currentThread(), use);
         try {
-            for (long pause = FIRST_PAUSE_NANOS; isOpen(number) && !isRunner(); ) {
+            for (long pause = FIRST_PAUSE_NANOS; isOpen(number); ) {
                 requireNoMisuse();
                 wasInterrupted |= Thread.interrupted();
                 long startNanos = System.nanoTime();
@@ -113,17 +129,36 @@ public final class ChangeThreads {
                     blockedNanos = Math.max(0, blockedNanos - nanos);
                 } else {
                     blockedNanos += nanos;
-                    if (blockedNanos > PATIENCE_NANOS && isOpen(number)) {
+                    if (blockedNanos > patienceNanos && isOpen(number)) {
                         throw stop(blocks(owner, use));
                     }
                 }
                 pause = Math.min(2 * pause, MAX_PAUSE_NANOS);
             }
         } finally {
+            waiters.remove(Thread.currentThread());
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    /** Runs a read that waits for a lock of the open change by itself, and lists this thread meanwhile. */
+    <T> T asWaiter(String use, Supplier<T> read) {
+        if (!isOpen(change()) || isRunner()) {
+            return read.get();
+        }
+        waiters.put(Thread.currentThread(), use);
+        try {
+            return read.get();
+        } finally {
+            waiters.remove(Thread.currentThread());
+        }
+    }
+
+    /** The threads that wait for a change, with what each is about to do. */
+    public Map<Thread, String> waiters() {
+        return Map.copyOf(waiters);
     }
 
     private static IllegalStateException blocks(Thread owner, String use) {

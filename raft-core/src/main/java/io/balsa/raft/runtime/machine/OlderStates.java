@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
- * The replicas in this JVM that run below library level 6. Such a replica stops if its command needs another thread to decode an absent
+ * The replicas in this JVM that run below library level 6. Such a replica hangs if its command needs another thread to decode an absent
  * document (ADR 217). The set decides no value. Thread-safe.
  */
 public final class OlderStates {

@@ -25,7 +25,7 @@ public final class RunningStates {
         SCOPES.remove(scope);
     }
 
-    /** Waits for the open changes at these library levels. A change that waits for this thread in turn stops its node. */
+    /** Waits for the open changes at these library levels. A change that waits for this thread in turn hangs. */
     public static void awaitChanges(IntPredicate levels, String use) {
         for (ChangeScope scope : SCOPES.toArray(new ChangeScope[0])) {
             if (levels.test(scope.libraryLevel())) {

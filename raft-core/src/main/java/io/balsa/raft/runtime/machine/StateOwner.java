@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.machine;
 
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +54,7 @@ public final class StateOwner {
         }
         ChangeThreads threads = scope.threads();
         if (!threads.isRunner()) {
-            threads.awaitEnd(threads.change(), use);
+            threads.awaitEndOrStop(threads.change(), use);
             throw outside(use);
         }
         IllegalStateException cause = refused;
@@ -61,6 +62,12 @@ public final class StateOwner {
             throw threads.stop(cause);
         }
         return scope;
+    }
+
+    /** Runs a database's query, which waits for a running command, so that the report of a stall can name this thread. */
+    public <T> T query(Supplier<T> query) {
+        ChangeScope scope = node();
+        return scope == null ? query.get() : scope.threads().asWaiter("the database is queried", query);
     }
 
     private void changeAlone(String use) {
