@@ -5,13 +5,14 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.RocksDBException;
 
-/** The application's logic for a {@link RocksStateMachine}. Methods are called one at a time, and an exception stops the node. */
+/** The application's logic for a {@link RocksStateMachine}. Methods are called one at a time. */
 @FunctionalInterface
 public interface RocksCommands {
 
     /**
-     * Applies a command deterministically. Let a {@link RocksDBException} propagate: the other nodes do not get it. From library
-     * level 6, a {@link io.balsa.raft.CommandFailedException} undoes the command's writes. Below that level, throw it before the first write.
+     * Applies a command deterministically. Let a {@link RocksDBException} propagate: the other nodes do not get it, so it stops
+     * this one. From library level 6, a {@link io.balsa.raft.CommandFailedException} undoes the command's writes. Below that level, throw it before the first write.
+     * Any other exception counts as a bug, as in {@link io.balsa.raft.StateMachine#apply}.
      *
      * <p>Undoing takes at most about as long as the writes since the previous failure. Using the batch on another thread stops the node,
      * even if the command catches the exception.
@@ -20,7 +21,7 @@ public interface RocksCommands {
      */
     byte[] apply(RocksBatch batch, Command command) throws RocksDBException;
 
-    /** Handles {@link io.balsa.raft.StateMachine#levelChanged}, under the rules of {@link #apply}. */
+    /** Handles {@link io.balsa.raft.StateMachine#levelChanged}, under the rules of {@link #apply}. An exception stops the node. */
     default void levelChanged(RocksBatch batch, int from, int to) throws RocksDBException {}
 
     /**

@@ -30,6 +30,14 @@ final class BatchSteps {
         return steps.removeIf(step -> step.change().equals(change));
     }
 
+    int size() {
+        return steps.size();
+    }
+
+    void truncate(int size) {
+        steps.subList(size, steps.size()).clear();
+    }
+
     void clear() {
         steps.clear();
     }

@@ -205,7 +205,7 @@ final class CheckedConnection implements AutoCloseable {
         T result;
         try {
             result = db.run(guard, work.body()::run);
-        } catch (SQLException | RuntimeException e) {
+        } catch (Throwable e) {
             guard.requireNoFault(); // the application may have dropped the cause
             throw e;
         }

@@ -6,8 +6,8 @@ import java.sql.SQLException;
 import java.util.Map;
 
 /**
- * The application's logic for a {@link SqliteStateMachine}. An exception stops the node, except as {@link #apply} and
- * {@link SqliteMigration#run} describe. Methods are called one at a time, except that the leader also tries each migration on a copy of the
+ * The application's logic for a {@link SqliteStateMachine}. {@link #apply} and {@link SqliteMigration#run} say what an exception does
+ * there; elsewhere it stops the node. Methods are called one at a time, except that the leader also tries each migration on a copy of the
  * database, on another thread, while commands go on; see {@link SqliteMigration#run}. A service that
  * {@linkplain SqliteService#readsConcurrently reads concurrently} also gets calls of {@link #configure} on other threads.
  *
@@ -29,8 +29,8 @@ public interface SqliteCommands {
      *
      * <p>An exception that has {@code SQLITE_CONSTRAINT}, {@code SQLITE_MISMATCH} or {@code SQLITE_TOOBIG} among its causes undoes the
      * command, which fails with that result code. So does the {@code SQLITE_ERROR} that a built-in function raises for a bad value, such
-     * as malformed JSON, and a {@link io.balsa.raft.CommandFailedException} of your own. Any other exception stops the node. A fault of
-     * this node, such as an I/O error or corruption, fails the call even if it is caught.
+     * as malformed JSON, and a {@link io.balsa.raft.CommandFailedException} of your own. Any other exception counts as a bug, as in
+     * {@link io.balsa.raft.StateMachine#apply}. A fault of this node, such as an I/O error, stops it even if the command catches it.
      *
      * <p>Have no effects outside the database, because a call may be undone and repeated. If a command leaves a deferred foreign key
      * violated or makes SQLite pick a random row id, its writes throw that error in the next call.

@@ -42,6 +42,9 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     private static final Duration LOCK_WAIT = Duration.ofMinutes(1);
     private static final Duration LOCK_RETRY = Duration.ofMillis(1);
 
+    /** A point between two works: the number of the transaction, and of its steps so far. */
+    record Mark(long transaction, int steps) {}
+
     private final Path file;
     private final Strictness strictness;
     private final SqliteCommands commands;
@@ -58,6 +61,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     private @Nullable LateChecks lateChecks; // null below library level 4
     private @Nullable ThrownWork unsettled; // the last work, if it has thrown and is neither kept nor undone
     private boolean hasUndone; // below library level 4, each work then gets a savepoint
+    private long transaction;
     private boolean running;
     private boolean committed;
     private boolean rolledBack;
@@ -149,6 +153,11 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
         return batchThread != null;
     }
 
+    /** Whether a work that has thrown has left a transaction in which it can be undone. */
+    boolean hasUsableTransaction() {
+        return isInTransaction() && !committed && !steps.areIncomplete();
+    }
+
     /** Copies the write-ahead log into the database, as far as readers allow. No transaction may be open. */
     void checkpoint() throws SQLException {
         Sqlite.execute(db, "PRAGMA main.wal_checkpoint(PASSIVE)");
@@ -207,6 +216,24 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     /** Undoes the command at which {@link #apply} has just thrown. Empty if that is not possible, or is done already. */
     Optional<BatchSteps.Change> undoOfLastCommand() {
         return Optional.ofNullable(unsettled).map(work -> () -> undo(work));
+    }
+
+    Mark mark() throws SQLException {
+        keepPartialWrites();
+        return new Mark(transaction, steps.size());
+    }
+
+    /** Undoes the works since the mark, whether they have returned or thrown. Returns false if some are committed. */
+    boolean undoSince(Mark mark) throws SQLException {
+        boolean isOpen = mark.transaction == transaction;
+        if (unsettled != null && (!isOpen || steps.size() == mark.steps)) {
+            undo(unsettled);
+        } else if (isOpen) {
+            unsettled = null;
+            steps.truncate(mark.steps);
+            restartOnNewConnection();
+        }
+        return isOpen;
     }
 
     /** A work that throws keeps its partial writes, unless it is undone. */
@@ -477,6 +504,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
         stage(changes);
         end.run();
         steps.clear();
+        transaction++;
         committed = false;
         batchThread = null;
         if (lateChecks != null) {

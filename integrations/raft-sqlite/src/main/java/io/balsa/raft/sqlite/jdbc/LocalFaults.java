@@ -69,7 +69,7 @@ public final class LocalFaults {
     }
 
     /** The exception that has SQLite's result code. A batch or the application may wrap it. */
-    public static Optional<SQLiteException> driverError(Exception failure) {
+    public static Optional<SQLiteException> driverError(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof SQLiteException error) {
                 return Optional.of(error);
