@@ -121,7 +121,7 @@ public final class TableRange<K extends Comparable<? super K>, V> implements Ite
      *
      * @param cursor from the previous page; null or empty for the first one
      * @throws IllegalArgumentException if the limit is below 1, or the cursor is corrupt or belongs to another table, index or direction.
-     *     That fails a query, but stops the node in a command, so let {@code check} call {@link #checkCursor}
+     *     In a command that counts as a bug, so let {@code check} call {@link #checkCursor}
      */
     public Page<K, V> page(@Nullable String cursor, int limit) {
         Paging<K> paging = paging(keys.descending());

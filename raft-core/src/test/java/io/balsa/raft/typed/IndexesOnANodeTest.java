@@ -112,9 +112,30 @@ class IndexesOnANodeTest {
         assertThat(machine.byKey.keys()).containsExactly(4L, 3L, 2L, 1L);
     }
 
-    @Test
-    void rowWithoutAKeyIsStoredAndRestoredButBlocksItsIndexUntilItIsReplaced() {
+    /** A build whose function takes 0 stores the row, and the next build replays that. */
+    private void inheritRowWithoutAKey(LongFunction<Key> function) {
+        restart(Key::of);
         propose(own -> own.rows.put(4L, 0L)).join();
+        restart(function);
+    }
+
+    @Test
+    void newCommandFailsForARowWithoutAKeyEvenIfItCatchesExceptions() {
+        var failed = propose(own -> {
+            own.rows.remove(1L);
+            var _ = catchThrowable(() -> own.rows.put(4L, 0L));
+        });
+
+        assertThatThrownBy(failed::join)
+                .hasMessageContaining("the state machine threw java.lang.IllegalStateException");
+        assertThat(machine.byValue.keys()).containsExactly(3L, 2L, 1L);
+        restart(Key::of);
+        assertThat(machine.byValue.keys()).containsExactly(3L, 2L, 1L);
+    }
+
+    @Test
+    void rowWithoutAKeyIsReplayedAndRestoredButBlocksItsIndexUntilItIsReplaced() {
+        inheritRowWithoutAKey(value -> Key.of(value * value / value));
         assertOnlyTheIndexIsUnreadable();
 
         node.snapshots().trigger().join();
@@ -128,14 +149,12 @@ class IndexesOnANodeTest {
 
     @Test
     void anErrorOfTheFunctionBlocksOnlyItsIndex() {
-        restart(value -> {
+        inheritRowWithoutAKey(value -> {
             if (value == 0) {
                 throw new StackOverflowError();
             }
             return Key.of(value);
         });
-
-        propose(own -> own.rows.put(4L, 0L)).join();
 
         assertThat(machine.byKey.keys()).containsExactly(4L, 3L, 2L, 1L);
         assertThatIllegalStateException()
@@ -155,15 +174,16 @@ class IndexesOnANodeTest {
     }
 
     @Test
-    void commandThatReadsTheBlockedIndexStopsTheNodeAndACorrectedBuildReplaysIt() {
-        propose(own -> own.rows.put(4L, 0L)).join();
+    void commandThatReadsTheBlockedIndexFailsAlsoInTheReplayOfACorrectedBuild() {
+        inheritRowWithoutAKey(value -> Key.of(value * value / value));
 
-        var _ = propose(
+        var failed = propose(
                 own -> own.rows.put(5L, own.byValue.first().orElseThrow().getKey()));
 
-        assertThatThrownBy(node.terminated()::join).hasStackTraceContaining("has no key for row 4");
+        assertThatThrownBy(failed::join)
+                .hasMessageContaining("the state machine threw java.lang.IllegalStateException");
         restart(Key::of);
-        assertThat(machine.rows.get(5L)).contains(4L);
+        assertThat(machine.byValue.keys()).containsExactly(4L, 3L, 2L, 1L);
     }
 
     @Test
