@@ -117,8 +117,8 @@ class ClusterUpgradeTest {
         assertThat(applicationLevels(4)).containsExactly(2, 2, 1, 1);
 
         await().until(() -> hosts.host(2).status().quiescent() == 2);
-        assertThat(run(0, "status" + hosts.cluster(1, 2)).out()).contains("levels", " 7/1,7/2");
-        assertThat(run(0, "group list" + hosts.cluster(1, 2)).out()).contains(" 7/2  [1, 2]", " 7/1  [1]");
+        assertThat(run(0, "status" + hosts.cluster(1, 2)).out()).contains("levels", " 8/1,8/2");
+        assertThat(run(0, "group list" + hosts.cluster(1, 2)).out()).contains(" 8/2  [1, 2]", " 8/1  [1]");
         assertThat(run(0, "doctor" + hosts.cluster(1, 2)).out())
                 .contains("HEALTHY", "note: the groups run at different");
         assertThat(hosts.host(2).status().quiescent()).isEqualTo(2);

@@ -4,9 +4,11 @@ import static io.balsa.raft.fuzzing.Samples.IDENTITY;
 import static io.balsa.raft.fuzzing.Samples.MEMBERSHIP;
 
 import io.balsa.raft.Divergence;
+import io.balsa.raft.message.TermStarts;
 import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.runtime.state.ResultHashes;
 import io.balsa.raft.runtime.state.SavedState;
+import io.balsa.raft.runtime.state.VerdictState;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.CommitRecord;
@@ -188,8 +190,7 @@ final class LogTargets {
         storage.writeCommitRecord(new CommitRecord(COVERED, new LogPosition(5, 2)));
     }
 
-    /** The input has each record after its length (u16). */
-    private static Target<Optional<SavedState>> journal() {
+    private static byte[] journalWith(VerdictState verdicts) {
         SavedState state = new SavedState(
                 new SavedState.Progress(Samples.POSITION, 2, 10, Optional.of(new ResultHashes.Saved(1, 8, 2)), 500),
                 new SavedState.Replica(
@@ -199,7 +200,9 @@ final class LogTargets {
                         Samples.GROUP_STATE,
                         Optional.of(new Divergence(Samples.ONE, 3, 4, 8)),
                         OptionalLong.empty()),
-                Samples.sessions());
+                Samples.sessions(),
+                TermStarts.NONE,
+                verdicts);
         RecordJournal journal = new RecordJournal();
         List<byte[]> records = new ArrayList<>(journal.replace(state).puts().values());
         Samples.apply(state.sessions(), 5, new SessionRequest.Command(1, 3, 1, ByteBuffer.allocate(1)));
@@ -207,6 +210,11 @@ final class LogTargets {
         Samples.apply(state.sessions(), 6, new SessionRequest.Close(2));
         Samples.apply(state.sessions(), 7, new SessionRequest.Open(100));
         records.addAll(journal.update(state).puts().values());
+        return join(records);
+    }
+
+    /** The input has each record after its length (u16). */
+    private static Target<Optional<SavedState>> journal() {
         return Target.<Optional<SavedState>>ofBytes(
                         "record-journal",
                         input -> input.length < Short.BYTES
@@ -219,7 +227,7 @@ final class LogTargets {
                         .toList()))
                 .roundTrip(read -> join(
                         new RecordJournal().replace(read.orElseThrow()).puts().values()))
-                .seededWith(join(records));
+                .seededWith(journalWith(VerdictState.NONE), journalWith(new VerdictState(3, 5, List.of(7L, 8L))));
     }
 
     private static Map<Long, byte[]> split(byte[] input) {

@@ -9,6 +9,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.AppendEntriesRejected;
+import io.balsa.raft.message.ApplyReport;
 import io.balsa.raft.message.ChunkRequest;
 import io.balsa.raft.message.ForwardId;
 import io.balsa.raft.message.ForwardedFailure;
@@ -51,6 +52,7 @@ import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.HashSpan;
 import io.balsa.raft.runtime.state.HistoryCodec;
 import io.balsa.raft.runtime.state.TimeEntry;
+import io.balsa.raft.runtime.state.VerdictEntry;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogEntry;
@@ -70,7 +72,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The parsers of what one server sends to another. */
@@ -99,6 +103,7 @@ final class PeerTargets {
         return List.of(
                 message(),
                 entryRun(),
+                verdictEntry(),
                 joinMessage(),
                 frames(),
                 hello(),
@@ -181,6 +186,7 @@ final class PeerTargets {
                 new ChunkRequest(2, ONE, TWO, Samples.SNAPSHOT, 10),
                 new SnapshotChunk(2, ONE, TWO, Samples.SNAPSHOT, 10, SnapshotBytes.of(ByteBuffer.allocate(8))),
                 new WitnessFloor(2, ONE, TWO, 9),
+                new ApplyReport(2, ONE, TWO, 9, 9, 8, 10, List.of(1L, 2L)),
                 new HashRequest(2, ONE, TWO, 9),
                 new HashReply(2, ONE, TWO, 4, HashSpan.of(4, 11).encode()),
                 new StateDiverged(2, ONE, TWO, 4, TWO, 9, 5, 6));
@@ -223,6 +229,19 @@ final class PeerTargets {
                             .encoded());
                 })
                 .seededWith(Samples.runs().stream().map(run -> Bytes.of(run.encoded())));
+    }
+
+    private static Target<Optional<VerdictEntry>> verdictEntry() {
+        return Target.ofBytes(
+                        "verdict-entry",
+                        payload -> VerdictEntry.at(EntryRun.of(9, 1, EntryKind.SESSION, List.of(payload)), 9))
+                .throwing(IllegalArgumentException.class)
+                .roundTrip(entry -> entry.orElseThrow().encode())
+                .seededWith(
+                        new VerdictEntry.Verdict(new TreeMap<>(
+                                        Map.of(3L, "a.Bug", 4L, VerdictEntry.Verdict.SKIPPED, 6L, "a.Bug")))
+                                .encode(),
+                        new VerdictEntry.Resignation(8, List.of(1L, 2L)).encode());
     }
 
     private static Target<Optional<JoinMessage>> joinMessage() {

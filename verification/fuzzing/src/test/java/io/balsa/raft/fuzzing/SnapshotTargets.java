@@ -105,7 +105,16 @@ final class SnapshotTargets {
                 Captured.of(1, Bytes.written(Samples.sessions().capture()::writeTo)),
                 Captured.of(2, hashes()),
                 Captured.of(3, Samples.GROUP_STATE.encode()),
-                Captured.of(4, Bytes.written(out -> out.writeLong(500))));
+                Captured.of(4, Bytes.written(out -> out.writeLong(500))),
+                Captured.of(
+                        8,
+                        Bytes.written(
+                                out -> { // a VerdictState with one early entry
+                                    out.writeLong(3);
+                                    out.writeLong(5);
+                                    out.writeInt(1);
+                                    out.writeLong(7);
+                                })));
     }
 
     private static byte[] hashes() {
