@@ -11,7 +11,6 @@ import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.SkipOutcome;
 import io.balsa.raft.runtime.state.VerdictEntry;
-import io.balsa.raft.runtime.state.VerdictEntry.Resignation;
 import io.balsa.raft.runtime.state.VerdictEntry.Verdict;
 import io.balsa.raft.runtime.state.Verdicts;
 import io.balsa.raft.runtime.state.Verdicts.Thrown;
@@ -20,8 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,7 @@ final class Judge {
     private final long term;
     private final long timeoutNanos;
     private final Map<NodeId, Received> reports = new TreeMap<>();
+    private final Set<Long> operatorsTerms = new TreeSet<>(); // those for which an operator has vouched
     private final List<ReadRequest> parkedReads = new ArrayList<>();
     private @Nullable Question question;
     private List<Long> unvouchedTerms = List.of();
@@ -75,6 +77,7 @@ final class Judge {
     void onReport(ApplyReport report, long nowNanos) {
         reports.keySet().retainAll(core.membership().members().keySet());
         reports.put(report.from(), new Received(report, nowNanos));
+        report.ledTerms().forEach(operatorsTerms::remove);
         if (hasCommittedInTerm()) {
             testimony.send(report.from(), 0, 0);
         }
@@ -182,6 +185,7 @@ final class Judge {
 
     private boolean isVouched(long earlierTerm, long index) {
         return testimony.ledTerms().contains(earlierTerm)
+                || operatorsTerms.contains(earlierTerm)
                 || log.hasResignedBefore(earlierTerm, index)
                 || reports.keySet().stream()
                         .flatMap(member -> promiseOf(member, index).stream())
@@ -205,9 +209,13 @@ final class Judge {
                         .isPresent();
     }
 
-    /** An operator says that no earlier leader got past this entry. Such a leader has answered no later entry either. */
+    /**
+     * An operator says that no earlier leader got past this entry. Such a leader has answered no later entry either. That does not hold for
+     * one that still reports: it goes on after the verdict, so it must vouch for itself each time.
+     */
     private void vouch(Question asked) {
-        log.add(new Resignation(asked.index - 1, asked.earlierTerms));
+        operatorsTerms.addAll(asked.earlierTerms);
+        reports.values().forEach(each -> each.report.ledTerms().forEach(operatorsTerms::remove));
     }
 
     /** Works on an operator's request to fail an entry. Returns the outcome once there is one. */

@@ -42,7 +42,7 @@ public final class VerdictLog {
         }
     }
 
-    void add(Resignation resignation) {
+    private void add(Resignation resignation) {
         resignation.terms().forEach(term -> resignations.merge(term, resignation.shownIndex(), Math::min));
     }
 
