@@ -61,6 +61,11 @@ record OwnDoor(NodeRequests direct, NodeReports reports) implements NodeDoor {
     }
 
     @Override
+    public Optional<Throwable> firstThrown() {
+        return reports.firstThrown();
+    }
+
+    @Override
     public boolean holdsWatches() {
         return true;
     }

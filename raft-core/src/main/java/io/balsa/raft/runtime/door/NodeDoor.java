@@ -124,6 +124,9 @@ public interface NodeDoor {
     /** How often an entry has thrown on this node since its start, and has then waited for a verdict. As cheap as {@link #queues}. */
     long thrownCount();
 
+    /** The first of those exceptions, which the testkit reports as a test's failure. */
+    Optional<Throwable> firstThrown();
+
     Optional<Profile> profile();
 
     Optional<Diagnosis> diagnosis();

@@ -109,6 +109,11 @@ record WrapperDoor(RaftNode wrapper) implements NodeDoor {
     }
 
     @Override
+    public Optional<Throwable> firstThrown() {
+        return behind().flatMap(NodeDoor::firstThrown);
+    }
+
+    @Override
     public Optional<Diagnosis> diagnosis() {
         return behind().flatMap(NodeDoor::diagnosis);
     }

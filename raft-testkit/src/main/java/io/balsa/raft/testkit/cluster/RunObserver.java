@@ -431,9 +431,15 @@ final class RunObserver implements SimulatedNetwork.Watcher {
             coverage.count(server.isStarting() ? Counter.DATABASES_RESUMED : Counter.DATABASES_HELD);
         }
 
+        /** No state machine of these runs may throw, so a verdict would hide a failure. */
+        @Override
+        public void onThrown(long index, Throwable thrown) {
+            supervisor().onFailed(server, thrown);
+        }
+
         @Override
         public void onCleared() {
-            world.log(server, () -> "clears its database");
+            world.log(server, () -> "clears its state");
             if (checking) {
                 oracle.onCleared(server.id());
             }

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The outcome of applying a command: a result or an exception. A failed command counts as a result, which holds its code. */
@@ -36,7 +37,7 @@ final class Reply {
         try {
             Reply reply;
             try {
-                reply = ChangeScope.runCommand(() -> returning(machine.apply(command)));
+                reply = runCommand(() -> returning(machine.apply(command)));
             } catch (CommandFailedException e) {
                 reply = failing(e);
             }
@@ -116,7 +117,7 @@ final class Reply {
                 try {
                     if (!failed.containsKey(offset)) {
                         Command command = get(offset);
-                        var _ = ChangeScope.runCommand(() -> {
+                        var _ = runCommand(() -> {
                             action.accept(command);
                             return command;
                         });
@@ -183,5 +184,14 @@ final class Reply {
             return "failed with code " + failed.code();
         }
         return hasResult() ? "returned " + ByteFormat.of(result) : failure;
+    }
+
+    /** An index function that has thrown makes its command throw on return, as on a node. */
+    private static <T> T runCommand(Supplier<T> command) {
+        return ChangeScope.runCommand(() -> {
+            T result = command.get();
+            Objects.requireNonNull(ChangeScope.current()).throwObjection();
+            return result;
+        });
     }
 }

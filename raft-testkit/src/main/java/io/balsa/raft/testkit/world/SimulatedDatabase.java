@@ -175,6 +175,7 @@ public final class SimulatedDatabase {
         private final SnapshotWriter emptyData;
         private State state = State.CLOSED;
         private boolean restoreFailed;
+        private boolean hasThrown; // in the open transaction, which the node may therefore abandon
 
         private Connection(StateMachine machine, Consumer<Step> onStep) {
             this.machine = machine;
@@ -205,6 +206,11 @@ public final class SimulatedDatabase {
             corruption.ifPresent(SimulatedCorruption::onWrite);
         }
 
+        /** An entry has thrown, and waits for a verdict. */
+        public void onThrown() {
+            hasThrown = true;
+        }
+
         void beforeScan() {
             corruption.ifPresent(SimulatedCorruption::onRead);
         }
@@ -228,6 +234,7 @@ public final class SimulatedDatabase {
             }
             append(changes);
             state = State.IDLE;
+            hasThrown = false;
             corruption.ifPresent(SimulatedCorruption::onCommitted);
             if (changes.replacesAll()) {
                 onStep.accept(Step.RECORDS_REPLACED);
@@ -252,7 +259,7 @@ public final class SimulatedDatabase {
          * next transaction, or the records are dropped first and the data is then overwritten outside a transaction.
          */
         private void replace(Replacement replacement) throws IOException {
-            if (!hasFailedWrite() && !restoreFailed) {
+            if (!hasFailedWrite() && !restoreFailed && !hasThrown) {
                 requireIdle("restores");
             }
             state = State.RESTORING;

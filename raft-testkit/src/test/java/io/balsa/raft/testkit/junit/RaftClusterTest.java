@@ -15,6 +15,7 @@ import io.balsa.raft.typed.TypedClient;
 import io.balsa.raft.typed.TypedStateMachine;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,19 +100,37 @@ final class RaftClusterTest {
 
     @Test
     @Tag("long")
-    void aFailedNodeFailsTheTestAndTheNextTestStartsEmpty() throws Exception {
+    void anExceptionFailsTheTestAndTheNextTestStartsEmpty() throws Exception {
         client.propose(1L).get();
         var overflow = client.propose(Long.MAX_VALUE);
-        var anyFailure = CompletableFuture.anyOf(
-                cluster.nodes().stream().map(RaftNode::terminated).toArray(CompletableFuture<?>[]::new));
-        assertThatThrownBy(anyFailure::get).hasRootCauseInstanceOf(ArithmeticException.class);
+        assertThatThrownBy(overflow::get).hasMessageContaining("ArithmeticException");
+        client.propose(1L).get();
+        LongStream.rangeClosed(1, 3).forEach(cluster::restart);
 
         assertThatThrownBy(() -> cluster.afterEach(null))
-                .hasMessageContaining("failed during the test")
+                .hasMessageContaining("threw during the test")
                 .hasRootCauseInstanceOf(ArithmeticException.class);
         cluster.beforeEach(null);
 
-        assertThatThrownBy(overflow::get).hasCauseInstanceOf(UnresolvedCommandException.class);
         assertThat(client.read("1").get()).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void aFailedNodeFailsTheTest() {
+        cluster.customize(node -> node.stateMachine(_ -> {
+            throw new OutOfMemoryError("planted");
+        }));
+        cluster.afterEach(null);
+        cluster.beforeEach(null);
+        var pending = client.propose(1L);
+        var anyFailure = CompletableFuture.anyOf(
+                cluster.nodes().stream().map(RaftNode::terminated).toArray(CompletableFuture<?>[]::new));
+        assertThatThrownBy(anyFailure::get).hasRootCauseInstanceOf(OutOfMemoryError.class);
+
+        assertThatThrownBy(() -> cluster.afterEach(null))
+                .hasMessageContaining("failed during the test")
+                .hasRootCauseInstanceOf(OutOfMemoryError.class);
+        assertThatThrownBy(pending::get).hasCauseInstanceOf(UnresolvedCommandException.class);
     }
 }

@@ -421,6 +421,11 @@ final class SimulatedReplica implements Probe {
     }
 
     @Override
+    public void onThrown(long index, Throwable thrown) {
+        cluster.fail(this, thrown);
+    }
+
+    @Override
     public void onCleared() {
         oracle.onCleared(id);
     }
