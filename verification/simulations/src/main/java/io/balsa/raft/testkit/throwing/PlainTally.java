@@ -38,7 +38,7 @@ final class PlainTally implements Tally, TimedStateMachine, BatchStateMachine {
         int index = (int) command.index();
         effects.set(index);
         if (design.home() == Design.Home.UNDOING_DATABASE && ChangeScope.current() instanceof ChangeScope scope) {
-            scope.coverCommand();
+            scope.coverCommands();
             scope.onUndo(() -> effects.clear(index));
         }
         Order.Kind kind = Order.of(command.buffer().getLong()).kind();
