@@ -54,7 +54,7 @@ final class Tallies {
     }
 
     @SuppressWarnings("unchecked") // the adapters declare their drivers' exceptions
-    static <E extends Exception> E unchecked(Exception failure) throws E {
+    private static <E extends Exception> RuntimeException unchecked(Exception failure) throws E {
         throw (E) failure;
     }
 
