@@ -154,7 +154,6 @@ class ChangedInPlaceTest {
     @Test
     void anOrdinaryNodeEncodesNothingForIt() {
         Account account = new Account(Style.IN_PLACE);
-        encodings.set(0);
         try (LocalNetwork network = new LocalNetwork(1);
                 RaftNode node = RaftNode.builder()
                         .cluster("test")
@@ -166,6 +165,8 @@ class ChangedInPlaceTest {
                         .build()) {
             node.start();
             node.awaitLeader().join();
+            node.barrier().join(); // the node encodes the initial state once, before the first entry
+            encodings.set(0);
 
             assertThatThrownBy(PROTOCOL.client(node).propose(-1L)::join)
                     .hasRootCauseInstanceOf(CommandFailedException.class);

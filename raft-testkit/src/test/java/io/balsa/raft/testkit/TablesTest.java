@@ -182,13 +182,12 @@ class TablesTest {
                 .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
         @Test
-        void unreadableRowStopsTheNode() {
+        void unreadableRowThrows() {
             RaftNode node = cluster.node(1);
 
             assertThatThrownBy(PROTOCOL.client(node).propose(7L)::join).hasCauseInstanceOf(RaftException.class);
 
-            assertThatThrownBy(node.terminated()::join).hasStackTraceContaining("row 7 of table rows");
-            cluster.kill(1);
+            assertThatThrownBy(() -> cluster.afterEach(null)).hasStackTraceContaining("row 7 of table rows");
         }
     }
 }

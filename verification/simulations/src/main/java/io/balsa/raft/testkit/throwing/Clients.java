@@ -77,6 +77,10 @@ final class Clients {
         return propose(replica, new Order(++lastId, Order.Kind.PLAIN));
     }
 
+    void proposeOdd(Replica replica) {
+        var _ = propose(replica, new Order(++lastId, Order.Kind.ODD));
+    }
+
     private CompletableFuture<Applied> propose(Replica replica, Order order) {
         return replica.node.propose(order.encode()).whenComplete((applied, failure) -> {
             if (failure == null) {

@@ -47,6 +47,11 @@ record Design(Home home, Calls calls, boolean isTimed, List<Build> builds, doubl
                 draws.logUniform(3, 50) / 100.0);
     }
 
+    /** A script decides by itself what throws. */
+    Design forScript() {
+        return new Design(home, calls, /* isTimed= */ false, List.of(Build.THROWS), oddShare);
+    }
+
     boolean hasDatabase() {
         return home == Home.DATABASE || home == Home.UNDOING_DATABASE;
     }

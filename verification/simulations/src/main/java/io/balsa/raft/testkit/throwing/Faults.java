@@ -3,6 +3,7 @@ package io.balsa.raft.testkit.throwing;
 import io.balsa.raft.MembershipAdmin;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.message.Message;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.Fate;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -27,6 +29,8 @@ final class Faults implements Fates {
     private static final long MILLISECOND = 1_000_000;
     private static final long LONGEST_NANOS = 6 * ThrowingRun.ELECTION_NANOS;
 
+    private record Rule(Predicate<Message> messages, Fate fate) {}
+
     private final ThrowingRun run;
     private final Draws draws;
     private final double loss;
@@ -35,6 +39,8 @@ final class Faults implements Fates {
     private final long meanGapNanos;
     private final List<Consumer<Replica>> kinds = new ArrayList<>();
     private final Set<Replica> aimedAt = new HashSet<>(); // never iterated
+    private final List<Rule> rules = new ArrayList<>();
+    private Optional<Fate> ruledFate = Optional.empty(); // of the message that is being sent
     private boolean isActive;
 
     Faults(ThrowingRun run, Draws draws) {
@@ -165,8 +171,33 @@ final class Faults implements Fates {
         return draws.nextBoolean() ? admin.demote(subject.number) : admin.remove(subject.number);
     }
 
+    /** Gives these messages a fate. A later rule overrides an earlier one. */
+    void addRule(Predicate<Message> messages, Fate fate) {
+        rules.addFirst(new Rule(messages, fate));
+    }
+
+    void clearRules() {
+        rules.clear();
+    }
+
+    /** The network asks for this message's fate next. */
+    void onSend(Message message) {
+        ruledFate = rules.isEmpty()
+                ? Optional.empty()
+                : rules.stream()
+                        .filter(rule -> rule.messages.test(message))
+                        .map(Rule::fate)
+                        .findFirst();
+    }
+
     @Override
     public Fate fate(int link, int kind, long number) {
+        Optional<Fate> ruled = ruledFate;
+        ruledFate = Optional.empty();
+        return ruled.orElseGet(this::drawFate);
+    }
+
+    private Fate drawFate() {
         if (isActive && draws.chance(loss)) {
             return Fate.LOST;
         }

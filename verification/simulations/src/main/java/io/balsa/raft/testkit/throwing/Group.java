@@ -21,7 +21,8 @@ final class Group {
         this.run = run;
         this.id = id;
         this.initial = initial;
-        design = Design.draw(run.draws);
+        Design drawn = Design.draw(run.draws);
+        design = run.script.isPresent() ? drawn.forScript() : drawn;
         oracle = new VerdictOracle(run);
         clients = new Clients(this);
         run.world.log(this, () -> design + " on " + initial);

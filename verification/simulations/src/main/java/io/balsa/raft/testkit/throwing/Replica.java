@@ -31,6 +31,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /** One incarnation of a group's member. It runs one build, and reports to the group's oracle what it does. */
 final class Replica implements Probe {
@@ -45,9 +46,10 @@ final class Replica implements Probe {
     final BitSet shown = new BitSet();
 
     private final ThrowingRun run;
-    private final Build build;
+    
     private final Optional<SimulatedDatabase.Connection> database;
     private final Map<NodeId, Long> heardNanos = new HashMap<>();
+    private LongPredicate throwsAt;
     private long shownIndex;
     private long receivedIndex;
     private long endNanos = Long.MAX_VALUE;
@@ -56,7 +58,8 @@ final class Replica implements Probe {
         this.server = server;
         this.group = group;
         run = group.run;
-        build = server.buildOf(group);
+        Build build = server.buildOf(group);
+        throwsAt = _ -> build == Build.THROWS || (build == Build.FLAKY && run.draws.chance(0.6));
         startNanos = run.world.nowNanos();
         tally = group.design.home() == Design.Home.DECLARED_STATE
                 ? new TypedTally(this::onOdd)
@@ -101,7 +104,7 @@ final class Replica implements Probe {
 
     /** A node stops if an entry throws that it has shown, so no build does that. */
     private void onOdd(long index) {
-        if (index > shownIndex && (build == Build.THROWS || (build == Build.FLAKY && run.draws.chance(0.6)))) {
+        if (index > shownIndex && throwsAt.test(index)) {
             group.oracle.onThrown();
             database.ifPresent(SimulatedDatabase.Connection::onThrown);
             log("throws at " + index);
@@ -110,6 +113,11 @@ final class Replica implements Probe {
         }
         log("succeeds at " + index);
         run.faults.onCriticalStep(this);
+    }
+
+    /** Replaces the build: the odd entries with these indexes throw from now on. */
+    void throwAt(LongPredicate indexes) {
+        throwsAt = indexes;
     }
 
     boolean isRunning() {
@@ -149,6 +157,7 @@ final class Replica implements Probe {
 
     @Override
     public void onSend(Message message) {
+        run.faults.onSend(message);
         if (message instanceof ApplyReport report) {
             log("sends " + report);
             group.oracle.onReport(this, report);

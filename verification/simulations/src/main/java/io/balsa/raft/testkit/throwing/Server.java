@@ -34,6 +34,7 @@ final class Server extends SimulatedProcess {
     static final String CLUSTER = "simulated";
 
     private static final int SEGMENT_BYTES = 64 << 10;
+    private static final long POLL_NANOS = 10_000_000;
 
     final int number;
     final boolean isWitness;
@@ -47,6 +48,7 @@ final class Server extends SimulatedProcess {
     private boolean isUp;
     private boolean isClosing;
     private boolean isCorrected;
+    private boolean isApplySuspended;
 
     Server(ThrowingRun run, int number, boolean isWitness, Draws draws) {
         super(
@@ -201,13 +203,25 @@ final class Server extends SimulatedProcess {
     void recover() {
         endPause();
         commandCost(0);
+        suspendApply(false);
         start();
+    }
+
+    void suspendApply(boolean isSuspended) {
+        isApplySuspended = isSuspended;
+    }
+
+    @Override
+    public long blockedUntilNanos(Agent agent) {
+        return isApplySuspended && agent.name().startsWith("apply")
+                ? run.world.nowNanos() + POLL_NANOS
+                : super.blockedUntilNanos(agent);
     }
 
     /** A busy apply thread lets the consensus thread get ahead of it. */
     @Override
     public long cycleNanos(Agent agent) {
-        if (agent.name().startsWith("apply") && !run.network.isFaultFree() && draws.chance(0.05)) {
+        if (agent.name().startsWith("apply") && run.script.isEmpty() && !run.network.isFaultFree() && draws.chance(0.05)) {
             return draws.logUniform(1_000_000, ThrowingRun.ELECTION_NANOS);
         }
         boolean usesDisk = Stream.of("log", "snapshot", "load").anyMatch(agent.name()::startsWith);

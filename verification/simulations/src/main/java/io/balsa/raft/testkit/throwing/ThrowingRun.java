@@ -37,6 +37,7 @@ public final class ThrowingRun {
     public record Result(long hash, Set<Sighting> sightings, Optional<Violation> violation) {}
 
     final boolean onHosts;
+    final Optional<Script> script;
     final World world;
     final Draws draws;
     final RaftConfig config;
@@ -48,7 +49,8 @@ public final class ThrowingRun {
     private final Set<Sighting> sightings = new TreeSet<>();
     private Optional<Violation> violation = Optional.empty();
 
-    private ThrowingRun(long seed, boolean onHosts, Optional<Trace> trace) {
+    private ThrowingRun(long seed, boolean onHosts, Optional<Script> script, Optional<Trace> trace) {
+        this.script = script;
         this.onHosts = onHosts;
         world = new World(Draws.stream(seed, "ties"), trace);
         draws = Draws.stream(seed, onHosts ? "throwing hosts" : "throwing nodes");
@@ -56,24 +58,30 @@ public final class ThrowingRun {
         faults = new Faults(this, Draws.stream(seed, "faults"));
         network = new SimulatedNetwork(
                 world, faults, NetworkProfile.RELIABLE, SERVERS, new SimulatedNetwork.Watcher() {});
-        boolean hasWitness = !onHosts && draws.chance(0.25);
-        for (int number = 1; number <= SERVERS; number++) {
+        boolean hasWitness = !onHosts && script.isEmpty() && draws.chance(0.25);
+        for (int number = 1; number <= (script.isPresent() ? 3 : SERVERS); number++) {
             servers.add(new Server(this, number, hasWitness && number == 3, Draws.stream(seed, "server " + number)));
         }
         List<Member> members = servers.stream().map(Server::member).toList();
         for (int id = 1, count = onHosts ? 1 + draws.nextInt(3) : 1; id <= count; id++) {
-            int voters = pick(hasWitness ? List.of(3, 3, 5) : List.of(1, 2, 3, 3, 3, 3, 3, 3, 5, 5));
-            int size = Math.min(SERVERS, voters + draws.nextInt(2));
+            int voters = script.isPresent() ? 3 : pick(hasWitness ? List.of(3, 3, 5) : List.of(1, 2, 3, 3, 3, 3, 3, 3, 5, 5));
+            int size = Math.min(servers.size(), voters + draws.nextInt(2));
             groups.add(new Group(this, id, Membership.of(members.subList(0, voters), members.subList(voters, size))));
         }
     }
 
     public static Result onNodes(long seed, Optional<Trace> trace) {
-        return new ThrowingRun(seed, /* onHosts= */ false, trace).run();
+        return new ThrowingRun(seed, /* onHosts= */ false, Optional.empty(), trace).run();
     }
 
     public static Result onHosts(long seed, Optional<Trace> trace) {
-        return new ThrowingRun(seed, /* onHosts= */ true, trace).run();
+        return new ThrowingRun(seed, /* onHosts= */ true, Optional.empty(), trace).run();
+    }
+
+    /** Plays one {@link Script} in place of the random faults. Consecutive seeds take the scripts in turn. */
+    public static Result scripted(long seed, Optional<Trace> trace) {
+        Script script = Script.values()[Math.floorMod(seed, Script.values().length)];
+        return new ThrowingRun(seed, /* onHosts= */ false, Optional.of(script), trace).run();
     }
 
     private RaftConfig drawConfig() {
@@ -95,10 +103,7 @@ public final class ThrowingRun {
     private Result run() {
         try {
             bootstrap();
-            groups.forEach(group -> group.clients.start());
-            new Operator(this).start();
-            faults.start();
-            advance(FAULTS_NANOS);
+            script.ifPresentOrElse(this::play, this::disturb);
             world.log("run", () -> "ends the faults");
             faults.stop();
             advance(2 * ELECTION_NANOS);
@@ -114,6 +119,19 @@ public final class ThrowingRun {
             violation = found; // ending the threads of crashed processes makes their nodes fail
         }
         return new Result(world.hash(), sightings, violation);
+    }
+
+    private void disturb() {
+        groups.forEach(group -> group.clients.start());
+        new Operator(this).start();
+        faults.start();
+        advance(FAULTS_NANOS);
+    }
+
+    private void play(Script chosen) {
+        world.log("run", () -> "plays " + chosen);
+        chosen.play(new Stage(groups.getFirst()));
+        new Operator(this).start();
     }
 
     private void bootstrap() {
@@ -178,7 +196,7 @@ public final class ThrowingRun {
         }
     }
 
-    private void advance(long nanos) {
+    void advance(long nanos) {
         long endNanos = world.in(nanos, () -> {}).timeNanos();
         while (violation.isEmpty() && world.isDueBy(endNanos)) {
             var _ = world.step();

@@ -229,6 +229,10 @@ final class VerdictOracle {
         return log.commitIndex();
     }
 
+    int appendedVerdicts() {
+        return trials.size();
+    }
+
     boolean hasThrown() {
         return hasThrown;
     }

@@ -4,6 +4,7 @@ import io.balsa.raft.testkit.cluster.LibraryRun;
 import io.balsa.raft.testkit.host.HostRun;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.throwing.ThrowingRun;
 import io.balsa.raft.testkit.world.FailureCauses;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -11,9 +12,12 @@ import java.util.function.LongFunction;
 /**
  * Runs one seed with the classes of this class's loader. This is the only place that starts a simulation for a mutant.
  * A negative seed {@code -n} runs seed {@code n} of the multi-group simulation. The seeds from {@link #FIRST_WITNESS_SEED} on run with a witness.
+ * Those from {@link #FIRST_THROWING_SEED} up to there have builds that throw, and play a script from {@link #FIRST_SCRIPT_SEED} on.
  */
 public final class ClusterTrial implements LongFunction<String> {
 
+    public static final long FIRST_THROWING_SEED = 8_000_000_000_000_000L;
+    public static final long FIRST_SCRIPT_SEED = 8_500_000_000_000_000L;
     public static final long FIRST_WITNESS_SEED = 9_000_000_000_000_000L;
 
     public ClusterTrial() {}
@@ -22,13 +26,20 @@ public final class ClusterTrial implements LongFunction<String> {
     @Override
     public String apply(long seed) {
         try {
-            return (seed < 0 ? HostRun.run(-seed) : new LibraryRun(planOf(seed)).run())
-                    .violation()
-                    .map(ClusterTrial::verdict)
-                    .orElse("");
+            return violationOf(seed).map(ClusterTrial::verdict).orElse("");
         } catch (RuntimeException | Error e) {
             return verdict(e);
         }
+    }
+
+    private static Optional<Violation> violationOf(long seed) {
+        if (seed >= FIRST_THROWING_SEED && seed < FIRST_WITNESS_SEED) {
+            return (seed < FIRST_SCRIPT_SEED
+                            ? ThrowingRun.onNodes(seed, Optional.empty())
+                            : ThrowingRun.scripted(seed, Optional.empty()))
+                    .violation();
+        }
+        return (seed < 0 ? HostRun.run(-seed) : new LibraryRun(planOf(seed)).run()).violation();
     }
 
     private static Plan planOf(long seed) {

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  *   # breaks: the invariants that must notice it
  *   # kind: safety or liveness
  *   # shows: the situation that exposes it
- *   # needs: optional; a Fault, ActionKind, Trait or LEASES without which a seed is not worth running, or HOSTS for multi-group runs
+ *   # needs: optional; a Fault, ActionKind, Trait or LEASES without which a seed is not worth running, HOSTS for multi-group runs,
+ *            THROWS for builds that throw, or THROWS_BY_SCRIPT for their scripts
  * </pre>
  *
  * @param name its number and short name; numbers below 60 are bugs that other implementations have had
@@ -35,6 +36,12 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
 
     private static final String SUFFIX = ".patch";
     private static final List<String> REQUIRED_KEYS = List.of("bug", "reference", "breaks", "kind", "shows");
+
+    /** The kinds of run that have their own range of seeds. */
+    private static final Map<String, Long> FIRST_SEEDS = Map.of(
+            "THROWS", ClusterTrial.FIRST_THROWING_SEED,
+            "THROWS_BY_SCRIPT", ClusterTrial.FIRST_SCRIPT_SEED,
+            "WITNESS", ClusterTrial.FIRST_WITNESS_SEED);
 
     /** All mutants in this folder, by name. */
     static List<Mutant> allIn(Path folder) throws IOException {
@@ -92,8 +99,8 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
                     .boxed()
                     .toList();
         }
-        if (header("needs").equals(Trait.WITNESS.name())) {
-            long first = Math.max(from, ClusterTrial.FIRST_WITNESS_SEED);
+        if (FIRST_SEEDS.containsKey(header("needs"))) {
+            long first = Math.max(from, FIRST_SEEDS.getOrDefault(header("needs"), 0L));
             return LongStream.range(first, first + count).boxed().toList();
         }
         return LongStream.iterate(from, seed -> seed + 1)
