@@ -61,6 +61,7 @@ class CredentialsMatrixTest {
             "POST /admin/members/9/priority",
             "POST /admin/policy/pause",
             "POST /admin/divergence/accept",
+            "POST /admin/skip",
             "POST /admin/policy/resume",
             "POST /admin/transfer",
             "POST /admin/features",

@@ -38,13 +38,16 @@ class WrappedNodeTest {
 
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    /** Applies {@code key=value}, and answers a key with its value. Any other command stops the node. */
+    /** Applies {@code key=value}, and answers a key with its value. Any other command throws an error, which stops the node. */
     private static final class Values implements StateMachine, QueryHandler {
         private final Map<String, String> values = new HashMap<>();
 
         @Override
         public byte[] apply(Command command) {
             String[] parts = text(command.data()).split("=", -1);
+            if (parts.length != 2) {
+                throw new LinkageError("poison");
+            }
             values.put(parts[0], parts[1]);
             return new byte[0];
         }

@@ -12,6 +12,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.remote.admin.json.AdminJson;
 import io.balsa.raft.remote.admin.json.ClusterIdentity;
 import io.balsa.raft.remote.admin.json.QueryParameters;
@@ -20,6 +21,7 @@ import io.balsa.raft.remote.admin.json.Reply;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Request;
 import io.balsa.raft.remote.http.Response;
+import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,6 +63,7 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
                 case SNAPSHOT -> reads ? latestSnapshot() : takeSnapshot();
                 case FEATURES -> reads ? features() : activate();
                 case ACCEPT -> acceptDivergence();
+                case SKIP -> skip();
                 case EXPORT -> export();
                 case LOG -> new LogCall(node, request).run();
                 case DIGEST -> digests.serve(node, request);
@@ -233,6 +236,26 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
     private Response acceptDivergence() throws IOException {
         AdminJson.readNothing(request.body());
         return await(node.features().acceptDivergence(), done -> Reply.json(200, Map.of("accepted", true)));
+    }
+
+    private Response skip() throws IOException {
+        AdminJson.Skip wanted = AdminJson.readSkip(request.body());
+        if (node.levels()
+                .filter(levels -> !LibraryFeature.VERDICTS.isActiveAt(levels.library()))
+                .isPresent()) {
+            return Refusals.noVerdicts();
+        }
+        return Outcomes.await(
+                NodeDoor.of(node).skip(wanted.index(), wanted.isForced()),
+                outcome -> switch (outcome) {
+                    case FAILED -> Reply.json(200, Map.of("failedIndex", wanted.index()));
+                    case SUCCEEDED -> Refusals.hasSucceeded(wanted.index());
+                    case NOT_AWAITED -> Refusals.notAwaited(wanted.index());
+                },
+                cause -> failed(
+                        cause instanceof NotLeaderException
+                                ? new NotLeaderException(node.status().leader())
+                                : cause));
     }
 
     private Response latestSnapshot() {

@@ -211,6 +211,16 @@ public final class AdminClient {
         return askLeader("POST", "/admin/divergence/accept", Map.of());
     }
 
+    /**
+     * Fails the entry at which the group waits for a verdict, although an earlier leader may have acknowledged it. It can be repeated.
+     * Fails with status 409 if the group does not wait there, or runs below library level 8.
+     *
+     * @param force whether to fail it even if a node is known to have applied it, which loses its writes
+     */
+    public JsonNode skip(long index, boolean force) {
+        return askLeader("POST", "/admin/skip", Map.of("index", index, "force", force));
+    }
+
     /** Takes a snapshot on this server. */
     public JsonNode snapshot(URI server) {
         return ask(server, "POST", SNAPSHOT);

@@ -33,6 +33,7 @@ record AdminRoute(Kind kind, long id) {
         TRANSFER("transfer", "POST"),
         FEATURES("features", "GET, POST"),
         ACCEPT("divergence/accept", "POST"),
+        SKIP("skip", "POST"),
         SNAPSHOT("snapshot", "GET, POST"),
         EXPORT("snapshot/export", "GET"),
         LOG("log", "GET"),
@@ -63,7 +64,7 @@ record AdminRoute(Kind kind, long id) {
                 case EXPORT -> List.of(CONSISTENCY);
                 case LOG -> List.of(AFTER, TERM);
                 case DIGEST -> List.of(JOB);
-                case PAUSE, RESUME, TRANSFER, FEATURES, ACCEPT, SNAPSHOT -> List.of();
+                case PAUSE, RESUME, TRANSFER, FEATURES, ACCEPT, SKIP, SNAPSHOT -> List.of();
             };
         }
     }
@@ -80,7 +81,7 @@ record AdminRoute(Kind kind, long id) {
                 404,
                 "unknown route; /admin/ has members, members/{id}, members/{id}/promote, demote, address"
                         + " and priority, bootstrap, policy/pause and resume, transfer, features, divergence/accept,"
-                        + " digest, log, snapshot and snapshot/export");
+                        + " skip, digest, log, snapshot and snapshot/export");
     }
 
     private static long parseId(String text) {

@@ -37,6 +37,9 @@ public final class AdminJson {
     /** What {@code POST /admin/features} asks for. Without an application level, the active one stays. */
     public record Activation(int library, OptionalInt application) {}
 
+    /** What {@code POST /admin/skip} asks for. */
+    public record Skip(long index, boolean isForced) {}
+
     /**
      * The members as this server knows them. The index is read before the members, so it is never newer than they are.
      * If the membership changes in between, a change that is conditional on the index is refused, instead of being
@@ -154,16 +157,27 @@ public final class AdminJson {
     /** Reads a member to add, which is a voter by default. */
     public static NewMember readNewMember(byte[] json) {
         JsonNode body = StrictJson.object(json, Set.of("id", "address", "voter", "replace"));
-        JsonNode voter = body.get("voter");
-        if (voter != null && !voter.isBoolean()) {
-            throw new IllegalArgumentException("'voter' must be true or false");
-        }
+        boolean voter = flag(body, "voter").orElse(true);
         long id = StrictJson.requiredNumber(body, "id");
-        return new NewMember(
-                id,
-                StrictJson.text(body, "address"),
-                voter == null || voter.booleanValue(),
-                StrictJson.number(body, "replace"));
+        return new NewMember(id, StrictJson.text(body, "address"), voter, StrictJson.number(body, "replace"));
+    }
+
+    private static Optional<Boolean> flag(JsonNode body, String name) {
+        Optional<JsonNode> value = Optional.ofNullable(body.get(name));
+        if (value.isPresent() && !value.get().isBoolean()) {
+            throw new IllegalArgumentException("'" + name + "' must be true or false");
+        }
+        return value.map(JsonNode::booleanValue);
+    }
+
+    /** Reads the entry to fail. */
+    public static Skip readSkip(byte[] json) {
+        JsonNode body = StrictJson.object(json, Set.of("index", "force"));
+        long index = StrictJson.requiredNumber(body, "index");
+        if (index < 1) {
+            throw new IllegalArgumentException("'index' must be positive");
+        }
+        return new Skip(index, flag(body, "force").orElse(false));
     }
 
     /** Reads {@code ID=ADDRESS}. */

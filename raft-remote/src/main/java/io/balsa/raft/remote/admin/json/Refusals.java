@@ -3,7 +3,9 @@ package io.balsa.raft.remote.admin.json;
 import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.remote.http.Response;
+import io.balsa.raft.runtime.request.SkipOutcome;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -14,9 +16,13 @@ public final class Refusals {
 
     /** 409 with the reason, for programs, and a sentence, for people. */
     public static Response reply(ChangeRefusedException refused) {
+        return reply(refused.reason().name(), explain(refused));
+    }
+
+    private static Response reply(String reason, String sentence) {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("reason", refused.reason().name());
-        json.put("error", explain(refused));
+        json.put("reason", reason);
+        json.put("error", sentence);
         return Reply.json(409, json);
     }
 
@@ -33,24 +39,42 @@ public final class Refusals {
 
     /** 409 for a request that needs a membership policy, on a node without one. */
     public static Response notSelfManaged(NodeId node) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("reason", "NOT_SELF_MANAGED");
-        json.put(
-                "error",
+        return reply(
+                "NOT_SELF_MANAGED",
                 "node " + node.value() + " has no membership policy: it was not started as self-managed, or it is a"
                         + " host of many groups, which cannot be");
-        return Reply.json(409, json);
     }
 
     /** 409 for an export from a node without a leader or a snapshot, which must not look as if it had no data. */
     public static Response onlyInLog(long lastIndex) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("reason", ChangeRefusal.NOTHING_TO_SNAPSHOT.name());
-        json.put(
-                "error",
+        return reply(
+                ChangeRefusal.NOTHING_TO_SNAPSHOT.name(),
                 "this server has no snapshot to export, but its log has the entries 1 to " + lastIndex
                         + "; if the quorum is lost, keep the data directories: force-membership recovers those entries");
-        return Reply.json(409, json);
+    }
+
+    /** 409 for a skip in a group whose nodes still stop at an exception. */
+    public static Response noVerdicts() {
+        return reply(
+                ChangeRefusal.LEVEL_NOT_SUPPORTED.name(),
+                "a skip needs library level " + LibraryFeature.VERDICTS.level()
+                        + "; below that, 'doctor' prints the setting that skips a command");
+    }
+
+    /** 409 for a skip that would undo what a client may have seen. */
+    public static Response hasSucceeded(long index) {
+        return reply(
+                SkipOutcome.SUCCEEDED.name(),
+                "a node has applied the entry at index " + index + ", so clients may have seen its success. Deploy that"
+                        + " node's build on the others; 'doctor' names it. --force fails the entry anyway, and loses its writes");
+    }
+
+    /** 409 for a skip of any other entry than the one at which the group waits. */
+    public static Response notAwaited(long index) {
+        return reply(
+                SkipOutcome.NOT_AWAITED.name(),
+                "the group does not wait at index " + index + ": that entry is already decided, or has not thrown, or"
+                        + " an earlier one comes first. 'doctor' names the entry that waits, if any");
     }
 
     /** The explanation and any remedy. */
