@@ -50,7 +50,7 @@ class DeploymentCommandsTest {
     }
 
     @Test
-    void oneSettingSkipsThePoisonCommandsOfTwoGroups() {
+    void oneStartWithOneSettingSkipsThePoisonCommandsOfTwoGroups() {
         start("3.1");
         for (int group : List.of(7, 8)) {
             assertThat(leader(group).propose("poison".getBytes(UTF_8))).failsWithin(PATIENCE);
@@ -61,8 +61,16 @@ class DeploymentCommandsTest {
         balsa("group restart 7-8 --host 1").succeeded();
 
         assertThat(advice).startsWith("APPLY_FAILED: group 7").contains("a bug");
-        assertThat(awaitDoctor(33, "group 8: the skip setting")).contains("must stay until nodes [1]");
+        for (int group : List.of(7, 8)) {
+            await().untilAsserted(() -> assertThat(
+                            balsa("doctor").exitedWith(33).out())
+                    .containsPattern("group " + group + ": the skip setting's entry for index \\d+ can go"));
+        }
         balsa("doctor --wait 1m").succeeded();
+
+        System.clearProperty(SKIP_PROPERTY);
+        balsa("group restart 7-8 --host 1").succeeded();
+        awaitDoctor(0, "HEALTHY");
     }
 
     @Test
@@ -129,13 +137,13 @@ class DeploymentCommandsTest {
         return InProcess.run(BalsaMain.commandLine(), List.of((command + " --cluster " + cluster).split(" ", -1)));
     }
 
-    /** Stores nothing. Its results depend on its engine, one command throws, and its migration fails. */
+    /** Stores nothing. Its results depend on its engine, one command stops the node, and its migration fails. */
     private record Faulty(String engine, AtomicInteger trials) implements DurableStateMachine {
 
         @Override
         public byte[] apply(Command command) {
             if (new String(command.data(), UTF_8).equals("poison")) {
-                throw new IllegalStateException("a bug");
+                throw new LinkageError("a bug");
             }
             return engine.getBytes(UTF_8);
         }

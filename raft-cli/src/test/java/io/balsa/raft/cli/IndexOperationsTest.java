@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.Levels;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHost;
@@ -16,16 +17,23 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.cli.Catalog.Build;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.fixtures.nodes.Nodes;
+import io.balsa.raft.identity.History;
 import io.balsa.raft.metrics.RaftMetrics.Table;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.runtime.door.NodeDoor;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.typed.TypedClient;
 import java.io.IOException;
@@ -35,7 +43,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -67,9 +77,9 @@ class IndexOperationsTest {
     @DisplayName("a row without a key fails doctor, also with --wait, until it is corrected; the node stays ready")
     @Tag("long")
     void unreadableIndex() {
+        store("put 1 10", "put 2 free");
         RaftNode node = serve(startAlone(new Catalog(Build.THROWING)));
-
-        propose(node, "put 1 10", "put 2 free");
+        node.barrier().join();
 
         assertThat(node.health().ready()).isTrue();
         assertThat(balsa("doctor --wait 200ms").exitedWith(37).out())
@@ -87,40 +97,49 @@ class IndexOperationsTest {
     @DisplayName("a host names the group")
     @Tag("long")
     void onHost() {
-        RaftHost host = nodes.start(nodes.hostBuilder(1).stateMachines(group -> new Catalog(Build.THROWING)));
+        AtomicReference<Build> build = new AtomicReference<>(Build.NO_INDEX);
+        RaftHost host = nodes.start(nodes.hostBuilder(1).stateMachines(_ -> new Catalog(build.get())));
         endpoints.add(RaftEndpoint.builder(host).admin().start());
         host.create(7, List.of(Member.of(1, "local:1"))).join();
         host.group(7).awaitLeader().join();
 
         propose(host.group(7), "put 2 free");
+        build.set(Build.THROWING);
+        balsa("group restart 7 --host 1").succeeded();
+        host.group(7).awaitLeader().join();
+        host.group(7).barrier().join();
 
         assertThat(host.health().ready()).isTrue();
         assertThat(balsa("doctor").exitedWith(37).out()).contains("group 7: " + ROW_2);
     }
 
     @Test
-    @DisplayName("a node restores such rows and logs once; a command that reads the index waits for a corrected build")
+    @DisplayName(
+            "a node restores such rows and logs once; a command that reads the index fails, also with a corrected build")
     void poisonCommand() {
-        RaftNode first = startAlone(new Catalog(Build.THROWING));
+        RaftNode first = startAlone(new Catalog(Build.NO_INDEX));
         propose(first, "put 1 10", "put 2 free", "put 3 free", "put 4 5");
         first.snapshots().trigger().join();
         first.close();
 
         try (CapturedLog log = CapturedLog.ofWarnings()) {
             RaftNode restored = startAlone(new Catalog(Build.THROWING));
-            propose(restored, "put 5 free");
+            assertThatThrownBy(() -> propose(restored, "put 5 free")).hasMessageContaining("the state machine threw");
 
-            assertThat(log.containing("has no key")).singleElement().asString().startsWith("ERROR The " + ROW_2);
+            assertThat(log.containing("has no key for row 2"))
+                    .singleElement()
+                    .asString()
+                    .startsWith("ERROR The " + ROW_2);
             assertThat(restored.health().has(Kind.UNREADABLE_INDEX)).isTrue();
-            assertThatThrownBy(() -> propose(restored, "sell")).hasStackTraceContaining(ROW_2);
-            await().until(() -> !restored.health().live());
+            assertThatThrownBy(() -> propose(restored, "sell")).hasMessageContaining("the state machine threw");
+            assertThat(restored.health().live()).isTrue();
             restored.close();
         }
         RaftNode corrected = startAlone(new Catalog(Build.INDEXED));
 
-        assertThat(Catalog.PROTOCOL.client(corrected).read("").join()).endsWith(" false 1");
+        assertThat(Catalog.PROTOCOL.client(corrected).read("").join()).endsWith(" false 4 1");
         assertThat(corrected.metrics().state().tables())
-                .containsExactly(new Table("prices", 4, Map.of("by-price", 1L)));
+                .containsExactly(new Table("prices", 4, Map.of("by-price", 2L)));
         assertThat(corrected.health().problems()).isEmpty();
     }
 
@@ -128,6 +147,7 @@ class IndexOperationsTest {
     @DisplayName("a wrapped state machine is reported during a command, and forgotten once it is replaced")
     @Tag("long")
     void wrapped() {
+        beginAtLevel7();
         Wrapper wrapper = new Wrapper();
         RaftNode node = startAlone(wrapper);
         propose(node, "put 1 10");
@@ -154,6 +174,7 @@ class IndexOperationsTest {
     @DisplayName("a state machine that a restore has replaced no longer counts, even before it is collected")
     @Tag("long")
     void replacedByRestore() {
+        beginAtLevel7();
         nodes.config(config ->
                 config.snapshots(SnapshotConfig.builder().trailingEntries(0).build()));
         Wrapper wrapper = new Wrapper();
@@ -273,6 +294,25 @@ class IndexOperationsTest {
         client.propose("put 1 10").join();
         client.propose("put 2 20").join();
         return client;
+    }
+
+    /** Stores these commands with a build that has no index. */
+    private void store(String... commands) {
+        try (RaftNode node = startAlone(new Catalog(Build.NO_INDEX))) {
+            propose(node, commands);
+        }
+    }
+
+    /** Below level 8, a new row is stored although the index's function throws for it. */
+    private void beginAtLevel7() {
+        GroupState first = new GroupState(new Levels(7, 1), History.of(7), /* confirmed= */ true, new TreeMap<>());
+        try (storage) {
+            storage.open(
+                    new NodeIdentity("shop", NodeId.of(1), 2), Membership.ofVoters(List.of(Member.of(1, "local:1"))));
+            storage.writeHardState(new HardState(1, Optional.empty()));
+            storage.append(EntryRun.of(1, 1, EntryKind.NO_OP, List.of(first.encode())));
+            storage.sync();
+        }
     }
 
     private RaftNode startAlone(StateMachine machine) {

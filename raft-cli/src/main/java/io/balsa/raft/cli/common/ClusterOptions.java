@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -83,6 +84,17 @@ public final class ClusterOptions {
 
     public boolean namesGroup() {
         return group != null;
+    }
+
+    /** The options with which another command reaches the same servers, quoted for a shell. */
+    public String connection() {
+        return spec.commandLine().getParseResult().matchedOptions().stream()
+                .filter(option -> option.longestName().matches("--(cluster|token-file|tls-.*|plaintext)"))
+                .map(option -> option.longestName()
+                        + (option.arity().max() == 0
+                                ? ""
+                                : " " + ShellText.quoted(String.valueOf((Object) option.getValue()))))
+                .collect(Collectors.joining(" "));
     }
 
     /** Asks each server. A {@link Survey.Discovering} program also asks the members that {@code --cluster} leaves out. */

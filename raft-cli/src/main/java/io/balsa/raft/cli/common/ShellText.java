@@ -16,6 +16,11 @@ public final class ShellText {
         return replaced(text, ShellText::isControl, ShellText::escape);
     }
 
+    /** The text as one word of a POSIX shell. */
+    static String quoted(String text) {
+        return text.matches("[\\w,./:=@+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
     /** Escapes the control characters and unpaired surrogates that JSON allows in a string. The line keeps its meaning. */
     public static String escapedJson(String line) {
         // The output would turn an unpaired surrogate into a question mark.

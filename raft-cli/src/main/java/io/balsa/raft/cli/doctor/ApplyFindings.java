@@ -84,10 +84,30 @@ record ApplyFindings(Census census, boolean hosted) {
                 .flatMap(group -> group.replicas().values().stream()
                         .flatMap(replica -> replica.skippedIndexes().stream())
                         .distinct()
-                        .map(index ->
-                                prefix(group) + "the skip setting's entry for index " + index + need(group, index)))
+                        .map(index -> prefix(group) + "the skip setting's entry for index " + index
+                                + (hasVerdict(group, index) ? needDespiteVerdict(group, index) : need(group, index))))
                 .limit(MAX_NOTES)
                 .toList();
+    }
+
+    /** From a group's first verdict on, only a verdict fails an entry. */
+    private static boolean hasVerdict(GroupView group, long index) {
+        return group.replicas().values().stream()
+                .filter(replica -> !group.isOutsider(replica) && replica.appliedIndex() >= index)
+                .mapToLong(replica -> replica.json().path("firstFailed").asLong(0))
+                .anyMatch(first -> 0 < first && first <= index);
+    }
+
+    private static String needDespiteVerdict(GroupView group, long index) {
+        List<Long> behind = group.current().memberIds().stream()
+                .filter(id -> !group.isWitness(id)
+                        && group.on(id)
+                                .filter(replica -> replica.appliedIndex() >= index)
+                                .isEmpty())
+                .toList();
+        return behind.isEmpty()
+                ? " can go: every member has the verdict"
+                : " must stay until nodes " + behind + " have passed that index";
     }
 
     /** A new member could receive the entry from any log that holds it, and a replay knows only the skips that were logged. */

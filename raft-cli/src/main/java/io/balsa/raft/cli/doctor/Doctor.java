@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -78,7 +79,15 @@ public final class Doctor {
         /** Every server works, but a codec has changed a value that it could not refuse. */
         LOSSY_VALUE(36),
         /** Every server works, but the function of an index has thrown for a stored row. */
-        UNREADABLE_INDEX(37);
+        UNREADABLE_INDEX(37),
+        /** A group applies nothing until it is decided whether an entry that threw fails. */
+        AWAITS_VERDICT(38),
+        /** Servers have thrown at an entry that another has applied. */
+        STUCK(39),
+        /** Every server works, but a state machine's timers have thrown. */
+        TIMERS_STOPPED(40),
+        /** Every server works, but one rebuilds its state after a failed command. */
+        REBUILDING(41);
 
         private final int exitCode;
 
@@ -143,22 +152,27 @@ public final class Doctor {
     }
 
     Diagnosis diagnose() {
-        return diagnose(Set.of());
+        return diagnose(Set.of(), command -> "balsa " + command);
     }
 
-    /** Takes the operator's word that no earlier process has applied these entries. */
-    Diagnosis diagnose(Set<String> neverApplied) {
+    /**
+     * Returns the first finding.
+     *
+     * @param neverApplied the entries that, by the operator's word, no earlier process has applied
+     * @param commandLine see {@link VerdictFindings}
+     */
+    Diagnosis diagnose(Set<String> neverApplied, UnaryOperator<String> commandLine) {
         if (reports.isEmpty()) {
             return new Diagnosis(
                     Finding.NOBODY_ANSWERS,
                     "no server answers: start them, wait if they are starting, or check the addresses");
         }
-        return firstFinding(neverApplied)
+        return firstFinding(neverApplied, new VerdictFindings(groups, commandLine))
                 .map(witness::withRecovery)
                 .orElseGet(() -> new Diagnosis(Finding.HEALTHY, healthy()));
     }
 
-    private Optional<Diagnosis> firstFinding(Set<String> neverApplied) {
+    private Optional<Diagnosis> firstFinding(Set<String> neverApplied, VerdictFindings verdicts) {
         return wrongCluster()
                 .or(groups::contradiction)
                 .or(() -> ownProblem("CONTRADICTED", Finding.CONTRADICTED, GroupFindings.RUNBOOK))
@@ -185,6 +199,7 @@ public final class Doctor {
                 .or(this::wrongAddress)
                 .or(this::brokenLinks)
                 .or(() -> apply.stuck(neverApplied))
+                .or(verdicts::diagnose)
                 .or(() -> ownProblem("LEVEL_NOT_SUPPORTED", Finding.UNHEALTHY, "see docs/operating/upgrades.md"))
                 .or(groups::repair)
                 .or(this::behind)
@@ -430,13 +445,15 @@ public final class Doctor {
                         "UNREADABLE_INDEX",
                         Finding.UNREADABLE_INDEX,
                         "that server's log has the exception; if it has just got a new build, roll it back"))
+                .or(() -> ownProblem("TIMERS_STOPPED", Finding.TIMERS_STOPPED, "the leader's log has the exception"))
                 .or(() -> ownProblem("WITNESS", Finding.WITNESS, WitnessFindings.RUNBOOK))
                 .or(() -> ownProblem("LOSSY_VALUE", Finding.LOSSY_VALUE, "see docs/reference/state-rules.md#checks"))
                 .or(this::overload)
                 .or(() -> ownProblem(
                         "VERSIONS_DIFFER", Finding.VERSIONS_DIFFER, "once all members run one build, run 'verify'"))
                 .or(() -> ownProblem(
-                        "COMMAND_SKIPPED", Finding.COMMAND_SKIPPED, "a note says how long the setting must stay"));
+                        "COMMAND_SKIPPED", Finding.COMMAND_SKIPPED, "a note says how long the setting must stay"))
+                .or(() -> ownProblem("REBUILDING", Finding.REBUILDING, "that ends by itself"));
     }
 
     private Optional<Diagnosis> overload() {

@@ -65,7 +65,11 @@ import tools.jackson.databind.JsonNode;
             "34:a leader has contradicted a server's committed entries",
             "35:a witness must keep a growing log, or only one voter has the state; 0 with --wait",
             "36:a codec has changed a value that it could not refuse; 0 with --wait",
-            "37:the function of an index has thrown for a stored row"
+            "37:the function of an index has thrown for a stored row",
+            "38:a group waits for the verdict on a command that threw",
+            "39:a server is stuck at a command that another has applied",
+            "40:timers have stopped, because they threw; 0 with --wait",
+            "41:a server rebuilds its state after a failed command; 0 with --wait"
         })
 public final class DoctorCommand extends Subcommand {
 
@@ -79,6 +83,8 @@ public final class DoctorCommand extends Subcommand {
             Doctor.Finding.VERSIONS_DIFFER,
             Doctor.Finding.COMMAND_SKIPPED,
             Doctor.Finding.LOSSY_VALUE,
+            Doctor.Finding.TIMERS_STOPPED,
+            Doctor.Finding.REBUILDING,
             Doctor.Finding.WITNESS);
 
     private static final long FIRST_PAUSE_MILLIS = 100;
@@ -163,8 +169,9 @@ public final class DoctorCommand extends Subcommand {
         policy.map(PolicyFindings::notes).ifPresent(notes::addAll);
         survey.reports().forEach(report -> ServerReport.delaysIn(report).ifPresent(notes::add));
         Doctor doctor = new Doctor(reports.values(), failures.size(), census, policy);
-        Doctor.Diagnosis diagnosis =
-                doctor.diagnose(neverApplied == null ? Set.of() : Set.copyOf(Lists.parse(neverApplied)));
+        Doctor.Diagnosis diagnosis = doctor.diagnose(
+                neverApplied == null ? Set.of() : Set.copyOf(Lists.parse(neverApplied)),
+                command -> spec.root().name() + " " + command + " " + options.connection());
         notes.addAll(doctor.notes());
         if (!stopping.isEmpty() && !BLIND.contains(diagnosis.finding())) {
             diagnosis = new StopCheck(stopping, reports.values(), census).diagnose();

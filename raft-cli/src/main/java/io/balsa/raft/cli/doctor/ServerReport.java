@@ -41,6 +41,8 @@ record ServerReport(
             "VERSIONS_DIFFER",
             "COMMAND_SKIPPED",
             "LOSSY_VALUE",
+            "TIMERS_STOPPED",
+            "REBUILDING",
             "WITNESS");
 
     private static final double NOTABLE_SECONDS = 0.1;

@@ -87,16 +87,35 @@ final class StopCheck {
                                 obstacle -> reasons.append("; node " + voter + " " + obstacle), () -> sound.add(voter));
             }
         }
-        return 2 * sound.size() > voters.size()
-                ? Optional.empty()
-                : Optional.of(name + " would keep only " + sound + " of its voters " + voters + reasons);
+        if (2 * sound.size() <= voters.size()) {
+            return Optional.of(name + " would keep only " + sound + " of its voters " + voters + reasons);
+        }
+        boolean isLastToApply = sound.stream().noneMatch(id -> applies(group, id))
+                && sound.stream().anyMatch(id -> !group.isWitness(id))
+                && voters.stream().anyMatch(id -> stopping.contains(id) && applies(group, id));
+        return isLastToApply
+                ? Optional.of(name + " would keep no voter that gets past the entry at which the others wait")
+                : Optional.empty();
+    }
+
+    private static boolean applies(GroupView group, long id) {
+        return group.on(id)
+                .filter(replica -> !replica.isWitness() && !replica.isStopped() && !replica.onlyVotes())
+                .isPresent();
     }
 
     private Optional<String> obstacle(GroupView group, long voter, List<Long> sound) {
         if (!reports.containsKey(voter)) {
             return Optional.of("does not answer");
         }
+        // A stuck voter counts, or no corrected build could be deployed.
+        boolean votes = group.on(voter)
+                .filter(replica -> replica.onlyVotes()
+                        && replica.term() == group.current().term()
+                        && replica.commitIndex() >= census.goal(group))
+                .isPresent();
         return group.obstacle(voter, census.goal(group))
+                .filter(_ -> !votes)
                 .or(() -> sound.stream()
                         .filter(other -> isBroken(voter, other) || isBroken(other, voter))
                         .findFirst()

@@ -68,6 +68,22 @@ class StopCheckTest {
     }
 
     @Test
+    void countsStuckVotersButKeepsOneThatApplies() {
+        String stuck = "{'ready': false, 'appliedIndex': 9, 'openEntry': {'index': 10, 'stuck': true}}";
+        reports.get(2L).setAll(json(stuck));
+        reports.get(3L).setAll(json(stuck));
+
+        assertThat(mayStop(2).finding()).isEqualTo(Finding.SAFE_TO_STOP);
+        assertThat(mayStop(1).sentence()).startsWith("do not stop").contains("no voter that gets past");
+
+        reports.get(1L).setAll(json(stuck)); // only a learner has applied the entry
+        assertThat(mayStop(1).finding()).isEqualTo(Finding.SAFE_TO_STOP);
+
+        reports.get(3L).put("commitIndex", 49);
+        assertThat(mayStop(2).finding()).isEqualTo(Finding.UNSAFE_TO_STOP);
+    }
+
+    @Test
     void doesNotCountASilentServer() {
         reports.remove(3L);
 
