@@ -9,6 +9,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.SnapshotWriter;
@@ -34,6 +35,7 @@ import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.NioDisk;
+import io.balsa.raft.storage.file.StoreInspection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -61,7 +63,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("ReplayedSkipsTest: A replay with a fixed build, after the cluster has skipped a command")
+@DisplayName("ReplayedSkipsTest: A replay with a fixed build, after the cluster has skipped or failed a command")
 @Isolated("sets a system property that every starting node reads")
 @Timeout(90)
 class ReplayedSkipsTest {
@@ -75,6 +77,7 @@ class ReplayedSkipsTest {
     private final Nodes nodes = new Nodes("shop").config(config -> config.divergenceInterval(1));
     private final List<RaftEndpoint> endpoints = new ArrayList<>();
     private final Map<Long, Database> databases = new HashMap<>();
+    private final Map<Long, Sum> sums = new HashMap<>();
     private final AtomicInteger poisonsApplied = new AtomicInteger();
     private volatile boolean isFixed;
     private volatile boolean snapshotsFail;
@@ -212,12 +215,119 @@ class ReplayedSkipsTest {
         String cluster = serve(node);
         assertThat(add(node, 0)).isEqualTo(7);
         assertThat(balsa("doctor", "--cluster", cluster).out()).contains("must stay until nodes [1]");
+        assertThat(balsa("skip", "" + poison, "--cluster", cluster)
+                        .exitedWith(1)
+                        .err())
+                .contains("needs library level 8");
 
         node.snapshots().thresholds(0, 0, /* trailingEntries= */ 0);
         node.snapshots().trigger().join();
 
         await().untilAsserted(() ->
                 assertThat(balsa("doctor", "--cluster", cluster).out()).contains("index " + poison + " " + note));
+    }
+
+    /** After the poison command come its verdict and the command 4. */
+    @ParameterizedTest(name = "to {0} entries after the command, database: {2}")
+    @CsvSource({"-1, 3, false", "0, 3, false", "0, 3, true", "1, 3, true", "2, 7, false"})
+    void aVerdictHoldsOnTheRestoredNodeAndANewMember(int offset, long sum, boolean database) {
+        usesDatabase = database;
+        failByVerdict();
+
+        String printed = replay("--to-index", Long.toString(poison + offset));
+
+        assertThat(add(start(5), 0)).isEqualTo(sum);
+        nodes.stop(5);
+        RaftNode restored = start(5);
+        RaftNode joiner =
+                nodes.start(builder(6).member(5, CounterCluster.peer(5)).join());
+        await().ignoreExceptions()
+                .untilAsserted(() -> restored.membership()
+                        .addLearner(6, CounterCluster.peer(6))
+                        .join());
+        assertThat(add(restored, 8)).isEqualTo(sum + 8);
+        joiner.awaitApplied(restored.status().lastIndex()).join();
+        assertThat(joiner.read(ReadPolicy.LINEARIZABLE, () -> sums.get(6L).sum).join())
+                .isEqualTo(sum + 8);
+        assertThat(printed.contains("the commands at [" + poison + "] stay failed"))
+                .isEqualTo(offset >= 0);
+    }
+
+    /** The first generation ends at the command, and the survivor begins after a gap. */
+    @Test
+    void anArchiveFindsTheVerdictInALaterGeneration() throws IOException {
+        failByVerdict();
+        Path archive = directory.resolve("archive");
+        Path later = directory.resolve("later");
+        RaftNode node = start(1);
+        node.snapshots().backup(node.propose(bytes("0")).join().index(), later).join();
+        nodes.stop(1);
+        generation(archive, 0, directory.resolve("backup"), poison);
+        generation(archive, 1, later, poison + 2);
+        balsa("log", "snapshot", "import", later.toString(), "--data=" + data(2), "--id=2")
+                .succeeded();
+
+        String printed = balsa(
+                        "restore",
+                        archive.toString(),
+                        "--replay=" + data(2),
+                        "--to-index=" + poison,
+                        "--data=" + data(5),
+                        "--id=5",
+                        "--address=" + CounterCluster.peer(5))
+                .succeeded()
+                .out();
+
+        assertThat(add(start(5), 0)).isEqualTo(3);
+        assertThat(poisonsApplied).hasValue(0);
+        assertThat(printed)
+                .contains(
+                        "generation-000000000",
+                        "[" + poison + "] stay failed",
+                        "the later entries " + (poison + 3) + " to ");
+    }
+
+    /** Writes a generation that has this backup, and the old log up to this index. */
+    private void generation(Path archive, int number, Path backup, long last) throws IOException {
+        Path generation = Files.createDirectories(archive.resolve("generation-00000000" + number));
+        Files.copy(backup, generation.resolve("base.backup"));
+        Files.createFile(generation.resolve("times"));
+        try (StoreInspection old = StoreInspection.of(data(1));
+                Storage store = FileStorage.on(new NioDisk(generation.resolve("log")))) {
+            store.open(
+                    new NodeIdentity("shop", NodeId.of(1), 2),
+                    Membership.ofVoters(List.of(Member.of(1, CounterCluster.peer(1)))));
+            store.writeHardState(new HardState(2, Optional.empty()));
+            old.overview(StoreInspection.Progress.NONE);
+            old.runs(1, last, store::append);
+            store.sync();
+        }
+    }
+
+    @Test
+    void logDumpShowsTheVerdictAndTheResignation() {
+        failByVerdict();
+
+        assertThat(balsa("log", "dump", "--data=" + data(1)).succeeded().out())
+                .contains(
+                        "verdict: [" + poison + "] threw java.lang.NumberFormatException",
+                        "resignation: the leader of the terms [2] has shown nothing after " + (poison + 2));
+        assertThat(balsa("log", "dump", "--json", "--data=" + data(1))
+                        .succeeded()
+                        .out())
+                .contains(
+                        "\"verdict\":{\"" + poison + "\":\"java.lang.NumberFormatException\"}",
+                        "\"resignation\":{\"shownIndex\":" + (poison + 2) + ",\"terms\":[2]}");
+    }
+
+    /** Like {@link #skipInOldCluster(int)}, at level 8. */
+    private void failByVerdict() {
+        RaftNode node = beginAndBackUp(8);
+        poison = node.status().lastIndex() + 1;
+        assertThatThrownBy(() -> node.propose(bytes("poison")).join()).hasMessageContaining("at index " + poison);
+        assertThat(add(node, 4)).isEqualTo(7);
+        nodes.stop(1);
+        isFixed = true;
     }
 
     /** Adds 1, takes the backup, adds 0, 0 and 2, skips a command, adds 4 and fixes the build. Returns the setting. */
@@ -227,13 +337,18 @@ class ReplayedSkipsTest {
         return setting;
     }
 
-    private String failInOldCluster(int level) {
+    private RaftNode beginAndBackUp(int level) {
         beginLogAt(level);
         RaftNode first = start(1);
         first.awaitApplied(3).join(); // the membership with the store's id, which would otherwise shift later indexes
         long backedUp = first.propose(bytes("1")).join().index();
         first.snapshots().backup(backedUp, directory.resolve("backup")).join();
         List.of(0, 0, 2).forEach(number -> add(first, number));
+        return first;
+    }
+
+    private String failInOldCluster(int level) {
+        RaftNode first = beginAndBackUp(level);
         var _ = first.propose(bytes("poison"));
         ApplyFailure failure = await().until(() -> facts(first).applyFailure(), Optional::isPresent)
                 .orElseThrow();
@@ -278,9 +393,9 @@ class ReplayedSkipsTest {
     }
 
     private RaftNode.Builder builder(long id) {
-        return nodes.builder(id)
-                .storage(FileStorage.on(new NioDisk(data(id))))
-                .stateMachine(usesDatabase ? databases.computeIfAbsent(id, any -> new Database()) : new Sum());
+        Sum sum = usesDatabase ? databases.computeIfAbsent(id, any -> new Database()) : new Sum();
+        sums.put(id, sum);
+        return nodes.builder(id).storage(FileStorage.on(new NioDisk(data(id)))).stateMachine(sum);
     }
 
     private RaftNode start(long id) {

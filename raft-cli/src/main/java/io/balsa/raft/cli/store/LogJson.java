@@ -3,6 +3,7 @@ package io.balsa.raft.cli.store;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.remote.admin.json.AdminJson;
+import io.balsa.raft.runtime.state.VerdictEntry;
 import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -106,6 +107,11 @@ final class LogJson {
         json.put("bytes", entry.data().length);
         json.put(DATA_FIELD, "");
         LogText.elapsedMillis(entry).ifPresent(millis -> json.put("elapsedMillis", millis));
+        switch (LogText.verdictIn(entry).orElse(null)) {
+            case VerdictEntry.Verdict verdict -> json.put("verdict", verdict.failed());
+            case VerdictEntry.Resignation resignation -> json.put("resignation", resignation);
+            case null -> {}
+        }
         return json;
     }
 }

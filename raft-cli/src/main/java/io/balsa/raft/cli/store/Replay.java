@@ -8,6 +8,8 @@ import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotStreams;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.runtime.state.VerdictEntry.Verdict;
+import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogEntry;
@@ -30,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +84,7 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
     private final List<String> warnings = new ArrayList<>();
     private final @Nullable Long target;
     private final ReplayedSkips skips;
+    private final ReplayedVerdicts verdicts;
     private Point end;
     private long committed;
     private long highestTerm;
@@ -95,6 +99,7 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
                     "the snapshot in " + backup + " cannot be used: " + LogSnapshotCommand.reasonOf(e));
         }
         skips = new ReplayedSkips(end);
+        verdicts = new ReplayedVerdicts(end.last, target);
         committed = end.last.index();
         if (target != null && target < committed) {
             throw new CommandFailure("the backup already holds the entries up to " + committed + "; use an older one");
@@ -109,10 +114,9 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
             continueWith(logs.get(used++));
             committed = end.last.index();
         }
-        for (int later = logs.size() - 1; later >= used; later--) {
+        for (Path later : logs.subList(used, logs.size())) {
             try {
-                lookBeyond(logs.get(later));
-                return; // its state lists every earlier skip
+                lookBeyond(later);
             } catch (CommandFailure | StorageException e) {
                 warnings.add(String.valueOf(e.getMessage()));
                 skips.onCorruptSource();
@@ -124,7 +128,7 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         return target != null && end.last.index() == target;
     }
 
-    /** Learns the skips and the term from a later log of the same history. It need not join the entries. */
+    /** Learns the skips, the verdicts and the term from a later log of the same history. It need not join the entries. */
     void lookBeyond(Path directory) throws CommandFailure {
         try (StoreInspection store = StoreInspection.of(directory)) {
             StoreReport report = store.overview(StoreInspection.Progress.NONE);
@@ -133,6 +137,7 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
             requireSameHistory(directory, latest.history());
             highestTerm = Math.max(highestTerm, report.log().last().term());
             skips.addFrom(latest);
+            verdicts.addFrom(store, report.log());
             if (!report.refusals().isEmpty()) {
                 skips.onCorruptSource();
             }
@@ -187,6 +192,7 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
                 highestTerm,
                 report.hardState().map(HardState::currentTerm).orElse(log.last().term()));
         skips.addFrom(known.advance(store, last).group);
+        verdicts.addFrom(store, log);
         if (!report.refusals().isEmpty()) {
             skips.onCorruptSource();
         }
@@ -279,7 +285,16 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
 
     @Override
     public Optional<LogEntry> entryAfter(LogEntry forced) {
-        return skips.recordAfter(end, forced);
+        SortedMap<Long, String> failed = verdicts.failedLater();
+        if (failed.isEmpty()) {
+            return skips.recordAfter(end, forced);
+        }
+        // There is room for one entry, so the verdict also covers a skip from before level 8 whose record comes later.
+        skips.upTo(end).stream()
+                .filter(skip -> !end.group.skips().logged().contains(skip))
+                .forEach(skip -> failed.put(skip.index(), Verdict.SKIPPED));
+        return Optional.of(new LogEntry(
+                new LogPosition(forced.index() + 1, forced.term()), EntryKind.SESSION, new Verdict(failed).encode()));
     }
 
     List<String> summary() {
@@ -294,9 +309,15 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
                     + " committed: they may hold acknowledged writes; --to-index " + committed + " leaves them out");
         }
         lines.addAll(skips.summary(end));
-        lines.addAll(skips.warnings(end));
-        lines.addAll(warnings);
+        lines.addAll(verdicts.summary());
+        lines.addAll(allWarnings());
         return lines;
+    }
+
+    private List<String> allWarnings() {
+        return Stream.of(skips.warnings(end), verdicts.warnings(end), warnings)
+                .flatMap(List::stream)
+                .toList();
     }
 
     Map<String, Object> json() {
@@ -306,9 +327,8 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         json.put(
                 "skippedIndexes",
                 skips.upTo(end).stream().map(LogPosition::index).toList());
-        json.put(
-                "warnings",
-                Stream.concat(skips.warnings(end).stream(), warnings.stream()).toList());
+        json.put("failedIndexes", verdicts.indexes());
+        json.put("warnings", allWarnings());
         return json;
     }
 

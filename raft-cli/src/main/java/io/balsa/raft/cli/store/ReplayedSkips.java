@@ -81,7 +81,7 @@ final class ReplayedSkips {
                     + KEEP_SETTING);
         }
         if (isSourceCorrupt) {
-            lines.add("the corrupt part of the log may hold the record of a skip" + KEEP_SETTING);
+            lines.add("the corrupt part of the log may hold the record of a skip or a verdict" + KEEP_SETTING);
         }
         return lines;
     }

@@ -1,6 +1,7 @@
 package io.balsa.raft.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftNode;
@@ -49,6 +50,7 @@ class SkipsInAReplayTest {
     private final Map<Integer, Supplier<List<Long>>> lists = new HashMap<>();
     private Store store = Store.MEMORY;
     private volatile boolean isFixed;
+    private volatile boolean stopsNodes = true;
     private int lastId = 3;
 
     @AfterEach
@@ -73,7 +75,28 @@ class SkipsInAReplayTest {
         assertReplay("3", poison, poison, List.of(1L, 2L));
         assertReplay("3", poison, end, List.of(1L, 2L, 3L));
         compactWitness(end);
-        assertReplay("3", poison, poison, List.of(1L, 2L)); // now its marker lists the skip
+        assertReplay("3", poison, poison, List.of(1L, 2L)); // the witness keeps its log behind its marker
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "SQLITE", "ROCKSDB"})
+    void aVerdictNeedsNoSetting(Store kind) throws IOException {
+        store = kind;
+        stopsNodes = false;
+        RaftNode leader = startOldCluster();
+        leader.snapshots()
+                .backup(append(leader, 1), directory.resolve("backup"))
+                .join();
+        long poison = append(leader, 2) + 1;
+        assertThatThrownBy(() -> append(leader, POISON)).hasMessageContaining("at index " + poison);
+        long end = append(leader, 3);
+        await().until(() -> nodes.all().stream().allMatch(node -> node.status().appliedIndex() >= end));
+        List.of(1, 2, 3).forEach(nodes::stop);
+        isFixed = true;
+
+        assertReplay("1", poison, poison, List.of(1L, 2L));
+        assertReplay("3", poison, poison, List.of(1L, 2L));
+        assertReplay("3", poison, end, List.of(1L, 2L, 3L));
     }
 
     private ApplyFailure failInOldCluster() throws IOException {
@@ -92,7 +115,7 @@ class SkipsInAReplayTest {
     /** Returns the last command's index. */
     private long skipInOldCluster(long poison) throws IOException {
         RaftNode leader = startOldCluster();
-        await().until(() -> facts(leader).loggedSkips().contains(poison));
+        await().until(() -> facts(leader).firstFailed() == poison);
         long end = append(leader, 3);
         await().until(() -> nodes.all().stream().allMatch(node -> node.status().appliedIndex() >= end));
         List.of(1, 2, 3).forEach(nodes::stop);
@@ -134,7 +157,7 @@ class SkipsInAReplayTest {
                                 "--address=" + peer(first)))
                 .succeeded()
                 .out();
-        assertThat(printed).contains("it skips the commands at [" + poison + "]");
+        assertThat(printed).contains("the commands at [" + poison + "] stay failed");
 
         for (int starts = 0; starts < 2; starts++) {
             if (starts > 0) {
@@ -165,7 +188,9 @@ class SkipsInAReplayTest {
     private RaftNode start(int id, Store kind, RaftNode.Builder builder) throws IOException {
         Path home = Files.createDirectories(directory.resolve(Integer.toString(id)));
         lists.put(id, ListServer.attach(kind, home, builder, number -> {
-            if (number == POISON && !isFixed) {
+            if (number == POISON && !isFixed && stopsNodes) {
+                throw new LinkageError("poison");
+            } else if (number == POISON && !isFixed) {
                 throw new IllegalStateException("poison");
             }
         }));
