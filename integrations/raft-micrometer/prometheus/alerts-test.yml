@@ -547,3 +547,21 @@ tests:
         exp_samples:
           - {labels: '{alertname="RaftWitnessDiskLow", instance="a"}', value: 1}
           - {labels: '{alertname="RaftWitnessDiskLow", instance="c"}', value: 1}
+
+  - name: one exception is reported, and so is a lasting wait, but not the nodes that are stuck during a quick deployment
+    interval: 30s
+    input_series:
+      - {series: 'raft_thrown_entries_total{job="ledger", instance="a"}', values: 0x10 1x49}
+      - {series: 'raft_host_thrown_entries_total{job="shop", instance="b"}', values: 7x10 8x49}
+      - {series: 'raft_thrown_entries_total{job="ledger", instance="c"}', values: 7x10 0x49}
+      - {series: 'raft_problem{job="ledger", instance="c", kind="stuck"}', values: 1x8 0x51}
+      - {series: 'raft_problem{job="ledger", instance="d", kind="stuck"}', values: 1x60}
+      - {series: 'raft_host_problem{job="shop", instance="e", kind="awaits_verdict"}', values: 1x60}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="RaftStateMachineThrows", instance="a"}', value: 1}
+          - {labels: '{alertname="RaftStateMachineThrows", instance="b"}', value: 1}
+          - {labels: '{alertname="RaftStuck", instance="d"}', value: 1}
+          - {labels: '{alertname="RaftAwaitsVerdict", instance="e"}', value: 1}

@@ -47,6 +47,21 @@ groups:
         annotations:
           summary: The process runs, but its node or one of its groups has stopped; its health has the reason.
           runbook: docs/operating/troubleshooting.md#the-state-machine-throws
+      - alert: RaftAwaitsVerdict
+        expr: raft:problem{kind="awaits_verdict"}
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A command has thrown, and the group applies nothing until it is decided; run balsa doctor.
+          runbook: docs/operating/recovery.md#the-group-waits-for-a-verdict
+      # The nodes that still run the old build are stuck while a corrected one is deployed.
+      - alert: RaftStuck
+        expr: raft:problem{kind="stuck"}
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The state machine has thrown at a command that another node has applied, so it serves nothing; run balsa doctor.
+          runbook: docs/operating/recovery.md#stuck-nodes
       - alert: RaftContradicted
         expr: raft:problem{kind="contradicted"}
         labels: {severity: critical}
@@ -127,6 +142,12 @@ groups:
         annotations:
           summary: The leader changed more than 5 times in 15 minutes, beyond 5 changes for each restarted node.
           runbook: docs/operating/troubleshooting.md#there-is-no-leader
+      - alert: RaftStateMachineThrows
+        expr: increase(raft_thrown_entries_total[15m]) > 0 or increase(raft_host_thrown_entries_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The state machine has thrown at a command or in its timers; the leader's log has the stack.
+          runbook: docs/operating/recovery.md#poison-commands
       - alert: RaftBootstrapIncomplete
         expr: raft:problem{kind="bootstrap_incomplete"}
         for: 1m
@@ -233,7 +254,7 @@ groups:
       # They wait long, because some peer is silent or behind throughout a rolling restart.
       - alert: RaftProblem
         expr: |
-          raft:problem{kind!~"no_leader|stopped|contradicted|awaits_bootstrap|disk_full|disk_stalled|diverged|replicas_differ|bootstrap_incomplete|cannot_vote|task_failing|heap_low|store_corrupt|versions_differ|overloaded|command_skipped|policy_paused|policy_pending"}
+          raft:problem{kind!~"no_leader|stopped|contradicted|awaits_bootstrap|disk_full|disk_stalled|diverged|replicas_differ|bootstrap_incomplete|cannot_vote|task_failing|heap_low|store_corrupt|versions_differ|overloaded|command_skipped|policy_paused|policy_pending|awaits_verdict|stuck"}
           and last_over_time(raft_problem[5m]) == 1
         for: 15m
         labels: {severity: warning}
@@ -242,7 +263,7 @@ groups:
           runbook: docs/operating/troubleshooting.md#problems
       - alert: RaftHostProblem
         expr: |
-          raft:problem{kind!~"no_leader|stopped|contradicted|awaits_bootstrap|disk_full|disk_stalled|diverged|replicas_differ|bootstrap_incomplete|cannot_vote|task_failing|heap_low|store_corrupt|versions_differ|overloaded|command_skipped|policy_paused|policy_pending"}
+          raft:problem{kind!~"no_leader|stopped|contradicted|awaits_bootstrap|disk_full|disk_stalled|diverged|replicas_differ|bootstrap_incomplete|cannot_vote|task_failing|heap_low|store_corrupt|versions_differ|overloaded|command_skipped|policy_paused|policy_pending|awaits_verdict|stuck"}
           and last_over_time(raft_host_problem[5m]) == 1
         for: 15m
         labels: {severity: warning}

@@ -16,7 +16,7 @@ import java.util.Objects;
  * <p>Thread-safe. Reading a meter samples the host, at most once a second. That wakes no group. A daemon thread for each registry
  * records into the histograms, so the host's threads never run the registry's code.
  *
- * <p>The coordination metrics are sums over the groups, and drop when a group is restarted or deleted.
+ * <p>The coordination metrics and the count of thrown entries are sums over the groups, and drop when a group is restarted or deleted.
  */
 public final class RaftHostMeterBinder implements MeterBinder, AutoCloseable {
 

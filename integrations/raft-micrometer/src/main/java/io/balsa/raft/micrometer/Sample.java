@@ -44,6 +44,8 @@ final class Sample implements MetricVisitor {
         state("raft_term", "Latest term seen by this node", status.term());
         state("raft_commit_index", "Highest index known to be committed", status.commitIndex());
         state("raft_quarantined", "1 if this node's state machine has diverged", isQuarantined(node) ? 1 : 0);
+        counter("raft_thrown_entries_total", "Entries at which the state machine threw", Map.of(), (double)
+                NodeDoor.of(node).thrownCount());
         problems("raft_problem", "1 if this node has this problem", node.health());
     }
 
@@ -77,6 +79,7 @@ final class Sample implements MetricVisitor {
         long differingIndex = 0;
         long quarantined = 0;
         long joining = 0;
+        long thrown = 0;
         for (int group : host.groups()) {
             try {
                 RaftNode node = host.group(group);
@@ -84,6 +87,7 @@ final class Sample implements MetricVisitor {
                 NodeDoor.of(node).tables().forEach(table -> table.accept(totals));
                 quarantined += isQuarantined(node) ? 1 : 0;
                 joining += isJoining(node) ? 1 : 0;
+                thrown += NodeDoor.of(node).thrownCount();
                 RaftMetrics.Queues queues = NodeDoor.of(node).queues();
                 lagNanos = Math.max(lagNanos, queues.applyLag().toNanos());
                 delayNanos = Math.max(delayNanos, queues.queueDelay().toNanos());
@@ -100,6 +104,8 @@ final class Sample implements MetricVisitor {
                 differingIndex);
         state("raft_host_joining_groups", "Leaderless replicas that wait to be added or bootstrapped", joining);
         state("raft_host_quarantined_groups", "Replicas whose state machine has diverged", quarantined);
+        counter("raft_host_thrown_entries_total", "Entries at which any state machine threw", Map.of(), (double)
+                thrown);
         gauge("raft_host_apply_lag_seconds", "Longest apply lag of any group", Map.of(), lagNanos / 1e9);
         gauge("raft_host_queue_delay_seconds", "Longest queue delay of any group", Map.of(), delayNanos / 1e9);
         gauge(
