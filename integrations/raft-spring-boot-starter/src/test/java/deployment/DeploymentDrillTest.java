@@ -1,6 +1,7 @@
 package deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.fixtures.ChildProcess;
@@ -86,6 +87,8 @@ class DeploymentDrillTest {
         assertThat(logLines(QUARANTINED)).isEmpty();
         forgetToDeclareResults();
         migrate();
+        assertThatThrownBy(() -> client.typed(Orders.PROTOCOL).propose("odd").join())
+                .hasMessageContaining("NumberFormatException");
         assertThat(logLines(STOPPED)).isEmpty();
         skipPoisonCommand();
         List<String> stops = logLines(STOPPED);
@@ -98,7 +101,7 @@ class DeploymentDrillTest {
         assertThat(select("group_concat(number) FROM orders").split(",", -1))
                 .containsAll(written)
                 .doesNotHaveDuplicates()
-                .doesNotContain("poison");
+                .doesNotContain("odd", "poison");
     }
 
     private void changeResultsAndRollBack() throws IOException {
@@ -139,7 +142,7 @@ class DeploymentDrillTest {
     private void skipPoisonCommand() throws IOException {
         var poison = client.typed(Orders.PROTOCOL).propose("poison");
         String advice = awaitDoctor("BALSA_SKIP_COMMAND=");
-        assertThat(advice).startsWith("APPLY_FAILED").contains("NumberFormatException");
+        assertThat(advice).startsWith("APPLY_FAILED").contains("LinkageError");
 
         // As a liveness probe would.
         for (int id : IDS) {
@@ -162,7 +165,7 @@ class DeploymentDrillTest {
     }
 
     private void dropSkipSetting() throws IOException {
-        awaitDoctor("can go: no member's log");
+        awaitDoctor("can go: every member has the verdict");
         environment.clear();
         deploy(MIGRATION);
     }

@@ -51,12 +51,15 @@ public class Orders {
                 return migration.isEmpty() ? Map.of() : Map.of(2, db -> update(db, migration));
             }
 
-            // Throws after the insert if the command is not a number.
+            // Throws after the insert if the command is not a number. An error stops the node.
             @Override
             protected String execute(Connection db, String number) throws SQLException {
                 try (PreparedStatement insert = db.prepareStatement("INSERT INTO orders (number) VALUES (?)")) {
                     insert.setString(1, number);
                     insert.executeUpdate();
+                }
+                if (number.equals("poison")) {
+                    throw new LinkageError("a missing class");
                 }
                 return reply + " " + Long.parseLong(number);
             }

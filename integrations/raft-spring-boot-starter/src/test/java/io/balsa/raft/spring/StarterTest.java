@@ -88,7 +88,7 @@ class StarterTest {
             AtomicLong count = new AtomicLong();
             return command -> {
                 if (command.data()[0] == POISON[0]) {
-                    throw new IllegalStateException("poison");
+                    throw new LinkageError("poison"); // an exception would fail only its command
                 }
                 return new byte[] {(byte) count.incrementAndGet()};
             };

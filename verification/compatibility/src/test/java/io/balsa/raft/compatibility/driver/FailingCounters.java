@@ -40,7 +40,7 @@ public final class FailingCounters implements Counters.Version {
     static Command checked(Command command) {
         return switch (new String(command.data(), UTF_8)) {
             case FAIL -> throw new CommandFailedException(CODE, "this command always fails", null);
-            case POISON -> throw new IllegalStateException("this command stops the node");
+            case POISON -> throw new LinkageError("this command stops the node");
             default -> command;
         };
     }

@@ -88,7 +88,7 @@ final class SampleSkips extends TypedStateMachine<String, String, String, String
     @Override
     protected String execute(String author) {
         if (author.equals(POISON) && !isFixed) {
-            throw new IllegalStateException("this command stops the node");
+            throw new LinkageError("this command stops the node");
         }
         long number = notes.size();
         UUID previous = new UUID(-1, number - 1);
