@@ -75,8 +75,6 @@ class VerdictDrillIT {
         measure("warm-up");
 
         SequenceLoad.Rates steady = measure("original build");
-        assertThat(steady.applied()).isGreaterThan(900);
-        assertThat(steady.failed()).isGreaterThan(900);
         assertThat(awaitHealthy()).contains("note: the state machine has thrown");
 
         killLeaderAndSkip();
@@ -88,6 +86,9 @@ class VerdictDrillIT {
 
         load.stopAndCheck();
         balsa("verify").succeeded();
+        assertThat(Math.min(steady.applied(), steady.failed()))
+                .as("%s", steady)
+                .isGreaterThan(900);
     }
 
     /** A kill can fall between a verdict and the next odd command, and then needs no operator. */
