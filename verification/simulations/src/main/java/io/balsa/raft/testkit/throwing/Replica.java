@@ -46,7 +46,7 @@ final class Replica implements Probe {
     final BitSet shown = new BitSet();
 
     private final ThrowingRun run;
-    
+
     private final Optional<SimulatedDatabase.Connection> database;
     private final Map<NodeId, Long> heardNanos = new HashMap<>();
     private LongPredicate throwsAt;
@@ -92,13 +92,7 @@ final class Replica implements Probe {
             return tally; // a node undoes it completely only if nothing wraps it
         }
         MachineAdapter adapter = new MachineAdapter(
-                tally,
-                server::spendTimeOn,
-                () -> {},
-                database,
-                Optional.empty(),
-                Optional.empty(),
-                new Coverage());
+                tally, server::spendTimeOn, () -> {}, database, Optional.empty(), Optional.empty(), new Coverage());
         return group.design.calls() == Design.Calls.SINGLE ? adapter.unbatched() : adapter.batched();
     }
 
@@ -144,7 +138,9 @@ final class Replica implements Probe {
 
     @Override
     public void onStep(RaftCore core, Input input) {
-        if (input instanceof Input.Received(HeartbeatReply reply, _) && reply.term() == core.currentTerm()) {
+        if (input instanceof Input.Received received
+                && received.message() instanceof HeartbeatReply reply
+                && reply.term() == core.currentTerm()) {
             heardNanos.put(reply.from(), run.world.nowNanos());
         }
     }

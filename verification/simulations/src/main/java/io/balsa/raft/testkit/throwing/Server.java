@@ -221,7 +221,10 @@ final class Server extends SimulatedProcess {
     /** A busy apply thread lets the consensus thread get ahead of it. */
     @Override
     public long cycleNanos(Agent agent) {
-        if (agent.name().startsWith("apply") && run.script.isEmpty() && !run.network.isFaultFree() && draws.chance(0.05)) {
+        if (agent.name().startsWith("apply")
+                && run.script.isEmpty()
+                && !run.network.isFaultFree()
+                && draws.chance(0.05)) {
             return draws.logUniform(1_000_000, ThrowingRun.ELECTION_NANOS);
         }
         boolean usesDisk = Stream.of("log", "snapshot", "load").anyMatch(agent.name()::startsWith);

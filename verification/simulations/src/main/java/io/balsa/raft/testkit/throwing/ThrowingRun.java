@@ -64,7 +64,9 @@ public final class ThrowingRun {
         }
         List<Member> members = servers.stream().map(Server::member).toList();
         for (int id = 1, count = onHosts ? 1 + draws.nextInt(3) : 1; id <= count; id++) {
-            int voters = script.isPresent() ? 3 : pick(hasWitness ? List.of(3, 3, 5) : List.of(1, 2, 3, 3, 3, 3, 3, 3, 5, 5));
+            int voters = script.isPresent()
+                    ? 3
+                    : pick(hasWitness ? List.of(3, 3, 5) : List.of(1, 2, 3, 3, 3, 3, 3, 3, 5, 5));
             int size = Math.min(servers.size(), voters + draws.nextInt(2));
             groups.add(new Group(this, id, Membership.of(members.subList(0, voters), members.subList(voters, size))));
         }
@@ -162,8 +164,8 @@ public final class ThrowingRun {
     /** Timers that have thrown must run once the corrected build is deployed. */
     private void resumeTimers() {
         for (Group group : groups) {
-            BooleanSupplier hasNoTimer =
-                    () -> group.leader().filter(leader -> !leader.tally.hasTimer()).isPresent();
+            BooleanSupplier hasNoTimer = () ->
+                    group.leader().filter(leader -> !leader.tally.hasTimer()).isPresent();
             advance(ELECTION_NANOS);
             if (!hasNoTimer.getAsBoolean()) {
                 for (Server server : servers) {

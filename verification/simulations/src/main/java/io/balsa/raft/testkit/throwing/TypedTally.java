@@ -13,7 +13,6 @@ final class TypedTally extends TypedStateMachine<Long, String, String, String> i
 
     private final State<String> effects = state("", Codec.utf8());
     private final LongConsumer onOdd;
-    
 
     /** @param onOdd gets the index of each odd command, and may throw */
     TypedTally(LongConsumer onOdd) {
@@ -24,7 +23,8 @@ final class TypedTally extends TypedStateMachine<Long, String, String, String> i
     /** Replaces the order's id with the index, which {@link #execute} could not learn otherwise. */
     @Override
     public byte[] apply(Command command) {
-        Order indexed = new Order(command.index(), Order.of(command.buffer().getLong()).kind());
+        Order indexed =
+                new Order(command.index(), Order.of(command.buffer().getLong()).kind());
         return super.apply(new Command(command.index(), command.term(), ByteBuffer.wrap(indexed.encode())));
     }
 

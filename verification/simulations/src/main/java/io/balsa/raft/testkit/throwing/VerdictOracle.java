@@ -184,7 +184,8 @@ final class VerdictOracle {
         require(
                 !answered.intersects(log.failed),
                 "J1",
-                () -> "a verdict fails the answered " + failedAmong(answered).boxed().toList());
+                () -> "a verdict fails the answered "
+                        + failedAmong(answered).boxed().toList());
     }
 
     void onFailure(Order order) {
@@ -209,8 +210,8 @@ final class VerdictOracle {
         require(
                 !read.effects.get(index) || read.begunNanos <= trial.askedNanos,
                 "J4",
-                () -> "a read on " + read.replica + " began at " + read.begunNanos + " and shows " + index + ", despite "
-                        + trial);
+                () -> "a read on " + read.replica + " began at " + read.begunNanos + " and shows " + index
+                        + ", despite " + trial);
     }
 
     // --- what the operator and the last phase ask ---

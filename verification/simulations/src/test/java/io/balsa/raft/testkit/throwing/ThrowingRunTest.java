@@ -92,7 +92,8 @@ class ThrowingRunTest {
         for (long seed = from; seed < from + count; seed++) {
             ThrowingRun.Result result = run.apply(seed);
             if (result.violation().isPresent()) {
-                throw new AssertionError("seed " + seed + " fails", result.violation().get());
+                throw new AssertionError(
+                        "seed " + seed + " fails", result.violation().get());
             }
             result.sightings().forEach(sighting -> seeds.merge(sighting, 1, Integer::sum));
         }
