@@ -88,7 +88,8 @@ final class Holds {
         if (!home.discard(wrongFrom, reason)) {
             throw new IllegalStateException(
                     "the state must be rebuilt, because " + reason
-                            + ", but the state machine takes no snapshots. Restart this node, and implement snapshot and restore");
+                            + ", but the state machine takes no snapshots. Restart this node, and implement snapshot and restore",
+                    failures.firstThrown().orElse(null));
         }
         drop();
     }

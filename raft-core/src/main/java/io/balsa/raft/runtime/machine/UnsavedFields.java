@@ -63,6 +63,21 @@ public final class UnsavedFields {
         }
     };
 
+    private static final ClassValue<Boolean> OWN_RESTORE = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                return isOfApplication(type)
+                        && (ClassCode.of(type)
+                                        .map(UnsavedFields::declaresRestore)
+                                        .orElse(true)
+                                || get(type.getSuperclass()));
+            } catch (IOException | IndexOutOfBoundsException | IllegalArgumentException | LinkageError unreadable) {
+                return true;
+            }
+        }
+    };
+
     private final Class<?> type;
     private final List<Class<?>> hierarchy = new ArrayList<>();
     private final Set<String> owners;
@@ -78,6 +93,16 @@ public final class UnsavedFields {
     /** Throws {@link IllegalStateException} if this service of a database has such a field. */
     public static void refuseBesideDatabase(Class<?> service) {
         refuse(service, "Keep the value in the database");
+    }
+
+    /** Whether this typed state machine overrides {@code restore}, and so keeps state in fields, if only a cache. True if that is unknown. */
+    public static boolean mayRestoreFields(Class<?> machine) {
+        return OWN_RESTORE.get(machine);
+    }
+
+    private static boolean declaresRestore(ClassCode code) {
+        return code.methods().stream()
+                .anyMatch(each -> each.method().signature().equals("restore(Ljava/io/InputStream;)V"));
     }
 
     private static void refuse(Class<?> type, String remedy) {

@@ -57,6 +57,7 @@ final class Judge {
     private final Set<Long> operatorsTerms = new TreeSet<>(); // those for which an operator has vouched
     private final List<ReadRequest> parkedReads = new ArrayList<>();
     private @Nullable Question question;
+    private long announcedTo; // how many members stored the entry in question when its commit was last announced
     private List<Long> unvouchedTerms = List.of();
     private List<NodeId> awaitedMembers = List.of();
 
@@ -128,10 +129,9 @@ final class Judge {
             releaseReads(cycle);
             asked = new Question(first.index(), cycle.nowNanos(), earlierTermsFrom(first.index()));
             question = asked;
-            var _ = cycle.read(
-                    List.of()); // its heartbeats carry the commit index, so that the members run the entry now
-            cycle.dispatch();
+            announcedTo = 0;
         }
+        announceCommit(asked.index, cycle);
         if (first.cause() == null) {
             vouch(asked); // the skip setting is the operator's word
         }
@@ -141,6 +141,18 @@ final class Judge {
         SortedMap<Long, String> failed = new TreeMap<>();
         verdicts.open().forEach(thrown -> failed.put(thrown.index(), thrown.className()));
         return append(new Verdict(failed), cycle);
+    }
+
+    /** A member runs the entry only once a heartbeat has announced its commit, and the whole group would wait for the next one. */
+    private void announceCommit(long index, Cycle cycle) {
+        long holders = core.followers().stream()
+                .filter(peer -> peer.matchIndex() >= index)
+                .count();
+        if (holders > announcedTo) {
+            announcedTo = holders;
+            var _ = cycle.read(List.of());
+            cycle.dispatch();
+        }
     }
 
     private boolean isShown(long index) {

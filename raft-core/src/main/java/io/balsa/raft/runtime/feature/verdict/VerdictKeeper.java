@@ -64,6 +64,7 @@ public final class VerdictKeeper implements Duty, MessageFilter {
     private volatile boolean hasSeenThrow;
     private volatile @Nullable Skip skip;
     private volatile boolean stopped;
+    private volatile boolean isWoken; // another thread has news since the last poll
 
     // Closing.
     private volatile @Nullable CompletableFuture<Void> finished;
@@ -72,7 +73,10 @@ public final class VerdictKeeper implements Duty, MessageFilter {
     private boolean isResigning; // the apply thread gets no further commits and verdicts
     private long resignationIndex;
 
-    /** @param log has seen the stored log */
+    /**
+     * @param log has seen the stored log
+     * @param wake requests a full cycle
+     */
     public VerdictKeeper(
             RaftCore core,
             NodeParts parts,
@@ -81,7 +85,8 @@ public final class VerdictKeeper implements Duty, MessageFilter {
             ApplyAgent apply,
             SnapshotPublisher snapshots,
             CatchUpMonitor catchUp,
-            Sender sender) {
+            Sender sender,
+            Runnable wake) {
         this.core = core;
         this.verdicts = failures.verdicts();
         this.log = log;
@@ -91,6 +96,10 @@ public final class VerdictKeeper implements Duty, MessageFilter {
         promises = new Promises(core, verdicts, testimony);
         notices = new Notices(parts.log(), failures);
         timeoutNanos = parts.config().electionTimeout().toNanos();
+        verdicts.whenChanged(() -> {
+            isWoken = true;
+            wake.run();
+        });
         followCommits();
     }
 
@@ -170,6 +179,9 @@ public final class VerdictKeeper implements Duty, MessageFilter {
 
     @Override
     public void poll(Cycle cycle) {
+        if (isWoken) {
+            isWoken = false;
+        }
         nowNanos = cycle.nowNanos();
         verdictNanos = isVerdictNew ? nowNanos : verdictNanos;
         isVerdictRecent = (isVerdictNew || isVerdictRecent) && nowNanos - verdictNanos < RECENT_NANOS;
@@ -264,6 +276,7 @@ public final class VerdictKeeper implements Duty, MessageFilter {
         if (earlier != null) {
             earlier.outcome.completeExceptionally(new OutcomeUnknownException("a later request has replaced this one"));
         }
+        isWoken = true;
         if (stopped) {
             stop();
         }
@@ -296,6 +309,7 @@ public final class VerdictKeeper implements Duty, MessageFilter {
         }
         CompletableFuture<Void> future = Objects.requireNonNullElseGet(finished, CompletableFuture::new);
         finished = future;
+        isWoken = true;
         return future;
     }
 
@@ -347,7 +361,7 @@ public final class VerdictKeeper implements Duty, MessageFilter {
 
     @Override
     public boolean hasWork() {
-        return false; // the apply thread requests a full cycle when it pauses
+        return isWoken;
     }
 
     @Override
