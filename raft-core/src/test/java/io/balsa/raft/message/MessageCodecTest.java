@@ -128,6 +128,10 @@ class MessageCodecTest {
                                 5, ONE, TWO, SNAPSHOT, 16, SnapshotBytes.of(ByteBuffer.wrap(new byte[] {1, 2, 3}))),
                         "014a" + TERM_FROM_TO_HEX + SNAPSHOT_HEX + "0000000000000010" + "00000003" + "010203"),
                 Arguments.of(new WitnessFloor(5, ONE, TWO, 7), "014b" + TERM_FROM_TO_HEX + "0000000000000007"),
+                Arguments.of(
+                        new ApplyReport(5, ONE, TWO, 7, 8, 6, 9, List.of(4L)),
+                        "014c" + TERM_FROM_TO_HEX + "0000000000000007" + "0000000000000008" + "0000000000000006"
+                                + "0000000000000009" + "0000000000000001" + "0000000000000004"),
                 Arguments.of(new HashRequest(5, ONE, TWO, 7), "0145" + TERM_FROM_TO_HEX + "0000000000000007"),
                 Arguments.of(
                         new HashReply(5, ONE, TWO, -2, new byte[] {1, 2, 3}),

@@ -14,6 +14,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.message.HashReport;
 import io.balsa.raft.runtime.agent.NodeParts;
 import java.lang.reflect.Proxy;
@@ -28,7 +29,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Batch apply on a state machine that is not durable. Node 1 applies singly; the others override applyAll. */
+/**
+ * Batch apply on a state machine that is not durable. Node 1 applies singly; the others override applyAll. At level 7, an exception
+ * stops the node; {@link VerdictsTest} has the later levels.
+ */
 final class ApplyAllTest {
 
     private static final BatchStateMachine ECHO = Command::data;
@@ -41,6 +45,7 @@ final class ApplyAllTest {
     private final SteppedCluster cluster = new SteppedCluster(
             voters(1, 2, 3),
             SteppedNode.config().transferOnClose(false).divergenceInterval(16).build(),
+            new SupportedLevels(7, 1, 1),
             parts -> SteppedNode.replacing(
                     parts, parts.self().equals(ONE) ? intercepted() : new Batching(), NodeParts.Options.DEFAULT));
 

@@ -10,6 +10,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.StateDivergedException;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.session.SessionAnswer;
@@ -167,7 +168,12 @@ final class DurableClusterTest {
 
     /** The procedure in docs/operating/troubleshooting.md. */
     @Test
-    void recoversFromACommandThatMakesApplyThrow() {
+    void recoversFromACommandThatMakesApplyThrowBelowLevel8() {
+        cluster.levels = new SupportedLevels(7, 1, 1);
+        IDS.forEach(cluster::stop);
+        IDS.forEach(cluster::wipe);
+        databases.clear();
+        IDS.forEach(cluster::start);
         addOnes(1);
         RaftNode node = leader();
         SumDatabase failed = database(cluster.awaitLeader());

@@ -56,7 +56,7 @@ class EndOfANodeTest {
     void afterAllHaveEnded() throws Exception {
         try (LocalCluster cluster = new LocalCluster(1)) {
             RaftNode node = started(cluster, Duration.ofSeconds(20), command -> {
-                throw new IllegalStateException("a fault of the application");
+                throw new InternalError("a fault of the application");
             });
             List<String> left = new CopyOnWriteArrayList<>();
             List<CompletableFuture<?>> asked = new CopyOnWriteArrayList<>();
@@ -82,17 +82,20 @@ class EndOfANodeTest {
     void thoughOneHangs() throws Exception {
         try (LocalCluster cluster = new LocalCluster(1)) {
             RaftNode node = started(cluster, Duration.ofMillis(200), new StateMachine() {
+                private boolean hasApplied;
+
                 @Override
                 public byte[] apply(Command command) {
                     if (command.data().length > 1) {
-                        throw new IllegalStateException("a fault of the application");
+                        throw new InternalError("a fault of the application");
                     }
+                    hasApplied = true;
                     return command.data();
                 }
 
                 @Override
                 public Optional<SnapshotWriter> snapshot() {
-                    return Optional.of(out -> hang());
+                    return hasApplied ? Optional.of(out -> hang()) : Optional.empty();
                 }
             });
             LocalCluster.get(node.propose(bytes("x")));

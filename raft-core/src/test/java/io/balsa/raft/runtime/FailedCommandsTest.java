@@ -10,6 +10,7 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
+import io.balsa.raft.Levels;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftHealth;
@@ -48,7 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands that fail on every replica, and commands that stop every replica. */
+/** Commands that fail on every replica, and commands that stop every replica below library level 8. */
 @Isolated("sets system properties that every starting node reads")
 class FailedCommandsTest {
 
@@ -143,7 +144,7 @@ class FailedCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 4, 5})
+    @ValueSource(ints = {1, 4, 5, 8})
     @Tag("long")
     void aCommandFailsAtEveryLevel(int level) {
         startAt(level);
@@ -306,6 +307,50 @@ class FailedCommandsTest {
     }
 
     @Test
+    void aSkipOfLevel7ReplaysAtLevel8() {
+        machines = id -> new SumDatabase()::apply;
+        start();
+        var _ = proposeTogether("1", "poison", "2");
+        skip(fatal(), fatal().term());
+        restartAll();
+        System.clearProperty("balsa.skipCommand");
+        cluster.levels = SupportedLevels.DEFAULT;
+        restartAll();
+        CompletableFuture<?> activation = cluster.node(leader).features().activate(new Levels(8, 1));
+        cluster.advance(Duration.ofSeconds(2));
+        assertThat(activation).isCompleted();
+
+        restartAll();
+
+        assertThat(cluster.propose(leader, "4").join().result()).asString().isEqualTo("7");
+    }
+
+    @Test
+    void fromLevel8TheSettingIsNeededForOneStartOnly() {
+        machines = id -> {
+            SumDatabase sum = new SumDatabase();
+            return command -> {
+                if (Arrays.equals(command.data(), bytes("huge"))) {
+                    throw new OutOfMemoryError();
+                }
+                return sum.apply(command);
+            };
+        };
+        startAt(8);
+        var _ = proposeTogether("1", "huge", "2");
+        ApplyFailure failure = fatal();
+        skip(failure, failure.term());
+        restartAll();
+        assertThat(facts(leader).firstFailed()).isEqualTo(failure.firstIndex());
+
+        System.clearProperty("balsa.skipCommand");
+        restartAll();
+
+        assertThat(cluster.propose(leader, "4").join().result()).asString().isEqualTo("7");
+        ALL.forEach(id -> assertThat(cluster.node(id).health().problems()).isEmpty());
+    }
+
+    @Test
     void theProposerOfAForwardedPoisonCommandLearnsTheCause() {
         start();
 
@@ -370,26 +415,20 @@ class FailedCommandsTest {
     }
 
     private void start() {
+        startAt(7);
+    }
+
+    private void startAt(int libraryLevel) {
         cluster = new SteppedCluster(
                 SteppedNode.voters(1, 2, 3),
                 SteppedNode.config()
                         .forwardProposals(true)
                         .divergenceInterval(1)
                         .build(),
+                new SupportedLevels(libraryLevel, 1, 1),
                 parts ->
                         SteppedNode.replacing(parts, machines.apply(parts.self().value()), parts.options()));
         awaitLeader();
-    }
-
-    private void startAt(int libraryLevel) {
-        start();
-        cluster.levels = new SupportedLevels(libraryLevel, 1, 1);
-        ALL.forEach(cluster::stop);
-        ALL.forEach(cluster::wipe);
-        databases.clear();
-        ALL.forEach(cluster::start);
-        cluster.advance(Duration.ofSeconds(10));
-        leader = cluster.awaitLeader();
     }
 
     /** The leader is 0 if a poison command has stopped it. */

@@ -48,8 +48,11 @@ class HangingSnapshotsTest {
     }
 
     private abstract static class State implements StateMachine {
+        boolean hasApplied; // the snapshot before the first entry must not hang
+
         @Override
         public byte[] apply(Command command) {
+            hasApplied = true;
             return command.data();
         }
 
@@ -89,7 +92,7 @@ class HangingSnapshotsTest {
             RaftNode node = leader(cluster, new State() {
                 @Override
                 public Optional<SnapshotWriter> snapshot() {
-                    return Optional.of(out -> hang());
+                    return hasApplied ? Optional.of(out -> hang()) : Optional.empty();
                 }
             });
 
@@ -104,7 +107,9 @@ class HangingSnapshotsTest {
             RaftNode node = leader(cluster, new State() {
                 @Override
                 public Optional<SnapshotWriter> snapshot() {
-                    hang();
+                    if (hasApplied) {
+                        hang();
+                    }
                     return Optional.empty();
                 }
             });

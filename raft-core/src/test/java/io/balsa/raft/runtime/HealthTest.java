@@ -131,7 +131,7 @@ class HealthTest {
     void failed() {
         node.events().subscribe(EventLevel.INFO, 100, events::add);
         stepped.recorder.before = () -> {
-            throw new IllegalStateException("database full");
+            throw new InternalError("database full");
         };
 
         commit(1);

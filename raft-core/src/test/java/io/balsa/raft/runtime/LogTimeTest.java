@@ -346,8 +346,8 @@ final class LogTimeTest {
     }
 
     @Test
-    void anExceptionInAdvanceStopsTheNode() {
-        start(SupportedLevels.DEFAULT);
+    void anExceptionInAdvanceStopsTheNodeBelowLevel8() {
+        start(new SupportedLevels(7, 1, 1));
         apply("20");
         IllegalStateException broken = new IllegalStateException("broken");
         alarms.beforeAdvance = () -> {

@@ -195,7 +195,7 @@ class RuntimeRegressionTest {
     @Test
     void whatIsCommittedAfterTheStateMachineHasThrownIsAnswered() {
         NodeRuntime node = node(1, new MemoryStorage(), RaftConfig.defaults(), command -> {
-            throw new IllegalStateException("a fault of the application");
+            throw new InternalError("a fault of the application");
         });
         node.start();
         elect();

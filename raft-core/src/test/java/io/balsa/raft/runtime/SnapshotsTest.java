@@ -363,7 +363,7 @@ class SnapshotsTest {
         commit(4);
         commit(20);
 
-        assertThat(asked[0]).isEqualTo(1);
+        assertThat(asked[0]).as("before the first entry, and when one was due").isEqualTo(2);
         assertRefused(trigger(), ChangeRefusal.NO_SNAPSHOTS);
     }
 

@@ -118,7 +118,7 @@ class HandOverTest {
             CompletableFuture<Applied> first = node.propose("first");
             node.agents.runAll();
             node.recorder.before = () -> {
-                throw new IllegalStateException("a fault of the application");
+                throw new InternalError("a fault of the application");
             };
             CompletableFuture<Applied> second = node.propose("second");
             node.agents.step("consensus");

@@ -31,8 +31,10 @@ import java.util.stream.LongStream;
 /** Hosts on real threads, a local network and memory. Each group sums its one-byte commands. */
 final class Hosts implements AutoCloseable {
 
-    static final byte THROW = -1;
+    static final byte THROW = -1; // an error that stops the faulty host's replica
     static final byte BLOCK = -2;
+    static final byte BUG_ON_ONE = -3;
+    static final byte BUG_ON_ALL = -4;
     static final List<Member> THREE =
             LongStream.of(1, 2, 3).mapToObj(Hosts::member).toList();
 
@@ -133,6 +135,10 @@ final class Hosts implements AutoCloseable {
         public byte[] apply(Command command) {
             byte amount = command.data()[0];
             if (amount == THROW && host == faultyHost) {
+                throw new InternalError("a bug");
+            }
+            if (amount == BUG_ON_ALL || (amount == BUG_ON_ONE && host == faultyHost)) {
+                sum += 100;
                 throw new IllegalStateException("a bug");
             }
             if (amount == BLOCK) {

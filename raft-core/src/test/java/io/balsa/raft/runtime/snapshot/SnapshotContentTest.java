@@ -132,9 +132,9 @@ class SnapshotContentTest {
                 SupportedLevels.DEFAULT,
                 SessionLimits.STANDARD);
 
-        assertThatThrownBy(() -> state.parseSupported(List.of(new SnapshotContent.Section(8, new byte[1]))))
+        assertThatThrownBy(() -> state.parseSupported(List.of(new SnapshotContent.Section(9, new byte[1]))))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("section 8");
+                .hasMessageContaining("section 9");
         assertThatIllegalArgumentException().isThrownBy(() -> SnapshotContent.Captured.of(0, new byte[0]));
     }
 }
