@@ -17,10 +17,9 @@ public interface BatchStateMachine extends StateMachine {
      * <p>A call gets the committed commands that wait, also in a replay, up to about 4,096 commands or 1 MiB. It ends before an entry
      * of another kind, such as a session command or a record of the log time.
      *
-     * <p>Each command that is read counts as progress for the health check. Iterate with {@code commands.forEach}, so that an exception is
-     * reported with its command's index. Any other exception is reported with the batch's index range, unless it is an
-     * {@link ApplyFailedException}. Every exception stops the node, except for a {@link CommandFailedException} from the action of
-     * {@code forEach}: the iteration then goes on without that command.
+     * <p>Each command that is read counts as progress for the health check. Iterate with {@code commands.forEach}: an exception from its
+     * action counts as one from {@code apply}, and the iteration goes on without that command. After any other exception, the node restores
+     * its state, and finds the command with calls of one command each.
      *
      * @param commands unmodifiable and not empty; valid during the call
      * @return one result per command that has not failed, in order; none is null. Different results need different arrays

@@ -21,7 +21,7 @@ public final class CommandFailedException extends IllegalStateException {
     /**
      * Creates an exception with this code, message and cause.
      *
-     * @param code from 1 to 65,535, and the same on every replica; the library uses 0 for a command that an operator has skipped
+     * @param code from 1 to 65,535, and the same on every replica; the library uses 0 for a command that has thrown another exception, or was skipped
      */
     @SuppressWarnings("exports") // applications need not read the annotation
     public CommandFailedException(int code, String message, @Nullable Throwable cause) {
@@ -32,7 +32,7 @@ public final class CommandFailedException extends IllegalStateException {
         this.code = code;
     }
 
-    /** The kind of failure, as the state machine defines it; 0 if an operator has skipped the command. */
+    /** The kind of failure, as the state machine defines it; 0 if the command has thrown another exception, or was skipped. */
     public int code() {
         return code;
     }

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Checks a command before it is appended. A command that makes {@link StateMachine#apply} throw anything but a
- * {@link CommandFailedException} stops every node, again at each restart; a validator keeps it out of the log. Pass one to
+ * {@link CommandFailedException} pauses the group until its leader has failed it; a validator keeps it out of the log. Pass one to
  * {@link RaftNode.Builder#validator}, or implement this interface in the state machine.
  *
  * <p>A node validates every command proposed to it, in a session or not, and the leader also validates those forwarded

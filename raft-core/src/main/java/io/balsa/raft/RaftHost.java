@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
  * threads, which callbacks must not block. A group's state machine is called by one thread at a time, but not always the same one.
  *
  * <p><b>Errors.</b> Invalid arguments throw at once. A future fails with a {@link GroupException} if the group's state forbids the
- * request, and with a {@link NodeStoppedException} if the host is not running. A failure of a state machine stops its group; one of
- * the shared log or transport stops the host.
+ * request, and with a {@link NodeStoppedException} if the host is not running. A failure of a state machine affects only its group; one
+ * of the shared log or transport stops the host.
  *
  * <p><b>Stopping.</b> A replica that is closed, restarted or deleted keeps leading until its leadership listeners return. With
  * {@link RaftConfig#transferOnClose}, a closing replica then transfers its leadership, and finishes the forwarded commands. A snapshot in

@@ -50,7 +50,10 @@ public interface StateMachine {
      * A build that changes any result, even the wording of a message, needs a new {@link RaftConfig#resultsVersion}.
      *
      * <p>Report an invalid command through the result, or undo its changes and throw {@link CommandFailedException}. Any other
-     * exception stops the node, because its state may now differ from that of the other servers.
+     * exception is a bug. It fails the command for the whole group, unless another node has applied it; this node is then
+     * {@linkplain RaftHealth.Kind#STUCK stuck}. Where the library cannot undo the command, it calls {@link #restore} and replays the log.
+     * The node stops instead if the state machine takes no snapshots, below library level 8, and at any {@link Error} other than
+     * {@link AssertionError} and {@link StackOverflowError}.
      *
      * @return the result for the proposer on this node; may be empty, never null. The node copies it, so the next call may reuse the array
      */
@@ -61,13 +64,14 @@ public interface StateMachine {
      * log, between two commands, and again when it replays that part. It is not called for changes that a restored snapshot
      * covers, so do not keep the level in a field: read {@link ApplicationLevel#current}. The level starts at 1.
      *
-     * <p>It must be deterministic, and an exception stops the node, as for {@link #apply}.
+     * <p>It must be deterministic, and an exception stops the node.
      */
     default void levelChanged(int from, int to) {}
 
     /**
      * Captures exactly the state applied so far. Commands wait during this call, so keep it cheap: use a persistent
-     * map, a copy-on-write view or a database checkpoint. The writer serializes the state later, in the background.
+     * map, a copy-on-write view or a database checkpoint. The writer serializes the state later, in the background. Unless the state
+     * machine is a database, the node also takes a snapshot before the first entry, at once and into memory.
      *
      * <p>If it throws, the node logs the failure and retries later.
      *
@@ -78,8 +82,8 @@ public interface StateMachine {
     }
 
     /**
-     * Replaces all state with what a {@link SnapshotWriter} wrote on any server. Called before the first command, and
-     * whenever this server installs a snapshot from the leader. Commands and reads wait meanwhile.
+     * Replaces all state with what a {@link SnapshotWriter} wrote on any server. Called before the first command, after
+     * an exception in {@link #apply}, and whenever this server installs a snapshot from the leader. Commands and reads wait meanwhile.
      *
      * <p>An exception stops the node, because it has no other source for the state.
      *

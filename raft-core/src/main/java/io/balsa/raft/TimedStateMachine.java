@@ -14,7 +14,8 @@ import java.nio.ByteBuffer;
  *
  * <p>Deadlines are part of the state, so snapshots must contain them. The library saves the time itself. Let only {@link #advance}
  * expire things, and consult no clock in a query. The rules of {@link StateMachine#apply} hold for both methods: they run on the
- * apply thread, must be deterministic, and stop the node if they throw.
+ * apply thread, and must be deterministic. If {@code advance} throws, the node undoes it by a restore, and
+ * {@linkplain RaftHealth.Kind#TIMERS_STOPPED timers stop} while commands go on. An exception from {@link #nextDeadline} can stop the node.
  */
 public interface TimedStateMachine extends StateMachine {
 
