@@ -27,7 +27,7 @@ class ThrowingRunTest {
     void fixedSeeds() {
         assertThat(sweep(1, 4, seed -> ThrowingRun.onNodes(seed, Optional.empty())))
                 .containsKey(Sighting.VERDICT);
-        assertThat(sweep(1, 2, seed -> ThrowingRun.onHosts(seed, Optional.empty())))
+        assertThat(sweep(1, 4, seed -> ThrowingRun.onHosts(seed, Optional.empty())))
                 .containsKey(Sighting.VERDICT);
         assertThat(ThrowingRun.onNodes(1, Optional.empty())).isEqualTo(ThrowingRun.onNodes(1, Optional.empty()));
     }
@@ -37,7 +37,7 @@ class ThrowingRunTest {
     @DisplayName("survive each scripted race")
     void scripts() {
         assertThat(sweep(1, Script.values().length, seed -> ThrowingRun.scripted(seed, Optional.empty())))
-                .containsKeys(Sighting.CONTRADICTION, Sighting.STUCK_NODE, Sighting.SKIP, Sighting.RESIGNATION);
+                .containsKeys(Sighting.CONTRADICTION, Sighting.STUCK_NODE, Sighting.VERDICT, Sighting.RESIGNATION);
     }
 
     @Tag("long")
