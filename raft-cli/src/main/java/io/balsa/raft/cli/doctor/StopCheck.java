@@ -100,7 +100,9 @@ final class StopCheck {
 
     private static boolean applies(GroupView group, long id) {
         return group.on(id)
-                .filter(replica -> !replica.isWitness() && !replica.isStopped() && !replica.onlyVotes())
+                .filter(replica -> !replica.isWitness()
+                        && !replica.isStopped()
+                        && !replica.openEntry().isObject())
                 .isPresent();
     }
 
@@ -108,7 +110,7 @@ final class StopCheck {
         if (!reports.containsKey(voter)) {
             return Optional.of("does not answer");
         }
-        // A stuck voter counts, or no corrected build could be deployed.
+        // A stuck or rebuilding voter counts, or no corrected build could be deployed.
         boolean votes = group.on(voter)
                 .filter(replica -> replica.onlyVotes()
                         && replica.term() == group.current().term()

@@ -84,6 +84,13 @@ class StopCheckTest {
     }
 
     @Test
+    void countsAVoterThatRebuildsAfterAFailedCommand() {
+        reports.get(3L).setAll(json("{'ready': false, 'problems': [{'kind': 'REBUILDING', 'sentence': ''}]}"));
+
+        assertThat(mayStop(2).finding()).isEqualTo(Finding.SAFE_TO_STOP);
+    }
+
+    @Test
     void doesNotCountASilentServer() {
         reports.remove(3L);
 

@@ -86,9 +86,7 @@ class VerdictDrillIT {
 
         load.stopAndCheck();
         balsa("verify").succeeded();
-        assertThat(Math.min(steady.applied(), steady.failed()))
-                .as("%s", steady)
-                .isGreaterThan(900);
+        assertThat(Math.min(steady.applied(), steady.failed())).as("%s", steady).isGreaterThan(900);
     }
 
     /** A kill can fall between a verdict and the next odd command, and then needs no operator. */
