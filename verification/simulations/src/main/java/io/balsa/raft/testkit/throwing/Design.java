@@ -48,7 +48,10 @@ record Design(Home home, Calls calls, boolean isTimed, List<Build> builds, doubl
     }
 
     /** A script decides by itself what throws. */
-    Design forScript() {
+    Design forScript(Script script) {
+        if (script == Script.WITNESS_LEADS) { // such an applyAll makes a node replay up to the command that throws
+            return new Design(Home.FIELDS, Calls.OWN_LOOP, /* isTimed= */ false, List.of(Build.THROWS), oddShare);
+        }
         return new Design(home, calls, /* isTimed= */ false, List.of(Build.THROWS), oddShare);
     }
 

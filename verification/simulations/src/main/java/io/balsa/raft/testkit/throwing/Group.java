@@ -22,7 +22,7 @@ final class Group {
         this.id = id;
         this.initial = initial;
         Design drawn = Design.draw(run.draws);
-        design = run.script.isPresent() ? drawn.forScript() : drawn;
+        design = run.script.map(drawn::forScript).orElse(drawn);
         oracle = new VerdictOracle(run);
         clients = new Clients(this);
         run.world.log(this, () -> design + " on " + initial);

@@ -184,6 +184,21 @@ enum Script {
             stage.drop(message -> message.from().equals(stage.a.server.id()));
             stage.pass(20);
         }
+    },
+
+    /** The witness C comes to lead while A and B have paused in a replay. One of them must take over. */
+    WITNESS_LEADS {
+        @Override
+        void play(Stage stage) {
+            stage.drop(message -> message instanceof ApplyReport);
+            stage.suspend(stage.a);
+            stage.suspend(stage.b);
+            stage.proposeOdd(stage.a);
+            stage.proposeOdd(stage.a);
+            stage.resume(stage.a);
+            stage.resume(stage.b);
+            stage.replace(stage.a, stage.c);
+        }
     };
 
     abstract void play(Stage stage);

@@ -58,7 +58,7 @@ public final class ThrowingRun {
         faults = new Faults(this, Draws.stream(seed, "faults"));
         network = new SimulatedNetwork(
                 world, faults, NetworkProfile.RELIABLE, SERVERS, new SimulatedNetwork.Watcher() {});
-        boolean hasWitness = !onHosts && script.isEmpty() && draws.chance(0.25);
+        boolean hasWitness = script.map(Script.WITNESS_LEADS::equals).orElseGet(() -> !onHosts && draws.chance(0.25));
         for (int number = 1; number <= (script.isPresent() ? 3 : SERVERS); number++) {
             servers.add(new Server(this, number, hasWitness && number == 3, Draws.stream(seed, "server " + number)));
         }
@@ -133,6 +133,7 @@ public final class ThrowingRun {
     private void play(Script chosen) {
         world.log("run", () -> "plays " + chosen);
         chosen.play(new Stage(groups.getFirst()));
+        faults.clearRules();
         new Operator(this).start();
     }
 

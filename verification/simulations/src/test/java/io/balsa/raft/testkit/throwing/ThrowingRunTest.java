@@ -18,9 +18,6 @@ class ThrowingRunTest {
     private static final long FROM = Long.getLong("throwing.from", 1);
     private static final int SEEDS = Integer.getInteger("throwing.seeds", 2000);
 
-    /** Each sighting occurs in at least twice this share of the seeds. */
-    private static final double FLOOR = 0.01;
-
     @Tag("long")
     @Test
     @DisplayName("get verdicts on nodes and on hosts, and a seed repeats its run")
@@ -38,13 +35,6 @@ class ThrowingRunTest {
     void scripts() {
         assertThat(sweep(1, Script.values().length, seed -> ThrowingRun.scripted(seed, Optional.empty())))
                 .containsKeys(Sighting.CONTRADICTION, Sighting.STUCK_NODE, Sighting.VERDICT, Sighting.RESIGNATION);
-    }
-
-    @Tag("long")
-    @Test
-    @DisplayName("get a verdict although a witness leads, and the only full voter has paused in a replay")
-    void pausedReplayTakesOver() {
-        assertThat(ThrowingRun.onNodes(519, Optional.empty()).violation()).isEmpty();
     }
 
     @Tag("soak")
@@ -83,7 +73,7 @@ class ThrowingRunTest {
         assertThat(Sighting.values())
                 .allSatisfy(sighting -> assertThat(seeds.getOrDefault(sighting, 0))
                         .as("seeds with %s", sighting)
-                        .isGreaterThanOrEqualTo((int) (FLOOR * count)));
+                        .isGreaterThanOrEqualTo(sighting.floor(count)));
     }
 
     /** Returns the number of seeds that had each sighting. */
