@@ -132,6 +132,8 @@ public enum Mark {
     SENT_HASH_ANSWER,
     SENT_STATE_DIVERGED,
     SENT_WITNESS_FLOOR(Reachability.WITH_WITNESS),
+    /** Only the runs with builds that throw send it, and they have their own floors. */
+    SENT_APPLY_REPORT(Reachability.OUT_OF_REACH),
 
     RECEIVED_PRE_VOTE,
     RECEIVED_PRE_VOTE_REPLY,
@@ -161,6 +163,7 @@ public enum Mark {
     RECEIVED_HASH_ANSWER,
     RECEIVED_STATE_DIVERGED,
     RECEIVED_WITNESS_FLOOR(Reachability.WITH_WITNESS),
+    RECEIVED_APPLY_REPORT(Reachability.OUT_OF_REACH),
 
     ROLE_FOLLOWER,
     ROLE_PRE_CANDIDATE,

@@ -178,7 +178,7 @@ enum Script {
             stage.b.server.crash(SimulatedDisk.Crash.PROCESS_ONLY, 0);
             stage.heal();
             stage.pass(5);
-            stage.drop(Stage.reportsFrom(stage.a).and(_ -> stage.verdicts() > 0));
+            stage.drop(Stage.reportsFrom(stage.a).or(Stage.reportsTo(stage.a)).and(_ -> stage.verdicts() > 0));
             var _ = NodeDoor.of(stage.c.node).skip(first, /* isForced= */ false);
             stage.pass(3);
             stage.drop(message -> message.from().equals(stage.a.server.id()));
