@@ -157,6 +157,8 @@ class VerdictDrillIT {
                                 serving.complete(process);
                             } else if (line.startsWith(SequenceServer.ANSWER)) {
                                 load.onRead(id, line.substring(SequenceServer.ANSWER.length()));
+                            } else {
+                                System.out.println("node " + id + ": " + line);
                             }
                         }));
         load.readFrom(
