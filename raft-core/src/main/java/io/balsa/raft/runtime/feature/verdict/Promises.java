@@ -72,7 +72,8 @@ final class Promises {
         long index = asked.openIndex();
         if (asked.term() != core.currentTerm() || verdicts.hasFailed(index)) {
             question = null;
-        } else if (index > testimony.shown() && (verdicts.isPaused() || trails || asked.promisedIndex() == index)) {
+        } else if (index > testimony.shown()
+                && (verdicts.isPaused() || trails || testimony.lacksSnapshot() || asked.promisedIndex() == index)) {
             given.put(index, asked.term());
         }
     }

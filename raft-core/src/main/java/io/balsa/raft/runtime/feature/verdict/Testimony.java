@@ -44,6 +44,11 @@ final class Testimony {
         settled = Math.max(settled, index);
     }
 
+    /** Whether the state cannot be rebuilt until a peer supplies a snapshot, which a paused peer cannot take. */
+    boolean lacksSnapshot() {
+        return snapshots.rejected().isPresent();
+    }
+
     boolean leads() {
         return core.role() == RaftRole.LEADER;
     }

@@ -37,6 +37,13 @@ class ThrowingRunTest {
                 .containsKeys(Sighting.CONTRADICTION, Sighting.STUCK_NODE, Sighting.VERDICT, Sighting.RESIGNATION);
     }
 
+    @Tag("long")
+    @Test
+    @DisplayName("get a verdict although a former leader waits for the paused leader's snapshot")
+    void formerLeaderWithoutSnapshotVouches() {
+        assertThat(ThrowingRun.onNodes(7_102_128, Optional.empty()).violation()).isEmpty();
+    }
+
     @Tag("soak")
     @Test
     @DisplayName("survive the scripted races with many kinds of state")
