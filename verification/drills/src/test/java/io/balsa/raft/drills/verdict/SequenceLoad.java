@@ -103,6 +103,10 @@ final class SequenceLoad implements AutoCloseable {
         recentReads.merge(node, 1L, Long::sum);
     }
 
+    int applied() {
+        return positions.size();
+    }
+
     /** The rates since the last call. */
     Rates takeRates() {
         double seconds = (System.nanoTime() - takenNanos) / 1e9;

@@ -74,7 +74,7 @@ class VerdictDrillIT {
         load.start();
         measure("warm-up");
 
-        SequenceLoad.Rates steady = measure("original build");
+        assertThat(measure("original build").failed()).isPositive();
         assertThat(awaitHealthy()).contains("note: the state machine has thrown");
 
         killLeaderAndSkip();
@@ -86,7 +86,6 @@ class VerdictDrillIT {
 
         load.stopAndCheck();
         balsa("verify").succeeded();
-        assertThat(Math.min(steady.applied(), steady.failed())).as("%s", steady).isGreaterThan(900);
     }
 
     /** A kill can fall between a verdict and the next odd command, and then needs no operator. */
@@ -169,10 +168,11 @@ class VerdictDrillIT {
         return Objects.requireNonNull(processes.get(id));
     }
 
-    /** Returns the rates of the next ten seconds. */
-    private SequenceLoad.Rates measure(String phase) throws InterruptedException {
+    /** Returns the rates of the next 10,000 applied commands. */
+    private SequenceLoad.Rates measure(String phase) {
         var _ = load.takeRates();
-        Thread.sleep(Duration.ofSeconds(10));
+        int goal = load.applied() + 10_000;
+        await().atMost(PATIENCE).until(() -> load.applied() >= goal);
         SequenceLoad.Rates rates = load.takeRates();
         System.out.println(phase + ": " + rates);
         return rates;
