@@ -126,7 +126,7 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         AWAITS_VERDICT,
         /** The state machine has thrown at an entry that another node has applied. The node votes, but serves nothing until it runs a corrected build. */
         STUCK,
-        /** The state is being rebuilt from a snapshot and the log, because a failed command may have changed it. */
+        /** The state is being rebuilt from a snapshot and the log, because a failed command may have changed it. The node stays ready unless that takes long. */
         REBUILDING,
         /** The {@link TimedStateMachine} has thrown while it ran its timers, so timers and log time have stopped. The node stays ready. */
         TIMERS_STOPPED

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
@@ -62,9 +63,10 @@ final class ThrowingCluster implements AutoCloseable {
     final Set<Long> buggy = new HashSet<>(VOTERS);
     final Set<Long> witnesses = new HashSet<>();
     final List<Long> oddRuns = new ArrayList<>(); // the nodes that have run such a command, in order
-    final List<Long> restores = new ArrayList<>();
+
     final SteppedCluster stepped;
     Supplier<Throwable> bug = () -> new IllegalStateException("the secret of another tenant");
+    LongConsumer onRestore = _ -> {};
     long spared; // such a command that succeeds on every node
     long leader;
     long next;
@@ -341,7 +343,7 @@ final class ThrowingCluster implements AutoCloseable {
 
         @Override
         public void restore(InputStream in) throws IOException {
-            restores.add(id);
+            onRestore.accept(id);
             sum = Long.parseLong(new String(in.readAllBytes(), UTF_8));
         }
     }

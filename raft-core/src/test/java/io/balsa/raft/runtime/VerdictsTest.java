@@ -22,6 +22,7 @@ import io.balsa.raft.runtime.request.OpenEntry;
 import io.balsa.raft.runtime.request.SkipOutcome;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -95,7 +96,22 @@ class VerdictsTest {
 
         assertThat(cluster.stepped.sent(ApplyReport.class)).isEmpty();
         assertThat(cluster.node(cluster.leader).status().lastIndex()).isEqualTo(index);
-        assertThat(cluster.restores).isEmpty();
+    }
+
+    @Test
+    void leavesItsNodesReadyDuringTheRebuild() {
+        cluster = new ThrowingCluster(Kind.PLAIN);
+        List<RaftHealth> duringRestores = new ArrayList<>();
+        cluster.onRestore = id -> duringRestores.add(cluster.node(id).health());
+
+        var _ = cluster.propose(ODD);
+
+        assertThat(duringRestores).hasSize(3).allSatisfy(health -> {
+            assertThat(health.ready()).isTrue();
+            assertThat(health.problems())
+                    .extracting(RaftHealth.Problem::kind)
+                    .containsExactly(RaftHealth.Kind.REBUILDING);
+        });
     }
 
     @Test

@@ -41,6 +41,7 @@ public final class Watchdog {
     private final List<Watched> reported;
     private final BooleanSupplier restoring;
     private final BooleanSupplier rebuilding;
+    private final BooleanSupplier undoing;
     private final LongSupplier queriesBlockedNanos;
     private volatile long cycleDueNanos;
     private volatile boolean restoreIsSlow;
@@ -55,11 +56,13 @@ public final class Watchdog {
             AbstractAgent snapshots,
             BooleanSupplier restoring,
             BooleanSupplier rebuilding,
+            BooleanSupplier undoing,
             Supplier<Optional<String>> applyLocation,
             Supplier<Map<Thread, String>> applyWaiters,
             LongSupplier queriesBlockedNanos) {
         this.queriesBlockedNanos = queriesBlockedNanos;
         this.rebuilding = rebuilding;
+        this.undoing = undoing;
         this.restoring = restoring;
         this.parts = parts;
         this.clock = clock;
@@ -102,7 +105,7 @@ public final class Watchdog {
 
     /** A restore that makes progress, or waits for a host's thread, still keeps the node from serving. */
     private void sampleRestore(long nowNanos) {
-        boolean pending = isRestoring();
+        boolean pending = restoring.getAsBoolean();
         if (!pending || !wasRestoring) {
             restoreSeenNanos = nowNanos;
         }
@@ -125,9 +128,12 @@ public final class Watchdog {
         return apply.stalled || restoreIsSlow;
     }
 
-    /** Whether a restore runs or waits for a thread, or the state is being rebuilt. */
+    /**
+     * Whether a restore runs or waits for a thread, or the state is being rebuilt. The undo of a failed entry counts only once it is slow, or a
+     * client could make all nodes unready.
+     */
     public boolean isRestoring() {
-        return restoring.getAsBoolean();
+        return restoring.getAsBoolean() && (restoreIsSlow || !undoing.getAsBoolean());
     }
 
     public boolean restoresForLong() {

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.state;
 
+import io.balsa.raft.identity.History;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -11,6 +12,7 @@ final class FailedEntries {
     private final NavigableSet<Long> early = new TreeSet<>();
     private volatile long firstFailed;
     private long lastVerdict;
+    private long forkIndex; // the last entry that the history shares with its parent
 
     FailedEntries(ResultHashes hashes) {
         this.hashes = hashes;
@@ -19,14 +21,24 @@ final class FailedEntries {
     void onFailed(long index) {
         firstFailed = firstFailed == 0 ? index : firstFailed;
         early.add(index);
-        hashes.setComparable(false);
+        updateHashes();
     }
 
     void onVerdict(long index, VerdictEntry.Verdict verdict) {
         assert early.containsAll(verdict.failed().keySet()) : "the state should have failed all of " + verdict;
         verdict.failed().keySet().forEach(early::remove);
         lastVerdict = index;
-        hashes.setComparable(early.isEmpty());
+        updateHashes();
+    }
+
+    void onHistory(History history) {
+        forkIndex = history.isForked() ? history.forks().getLast().shared().index() : 0;
+        updateHashes();
+    }
+
+    /** A restore or a forced membership can leave a verdict behind in the old history, so a failure before the fork may stay early for good. */
+    private void updateHashes() {
+        hashes.setComparable(early.higher(forkIndex) == null);
     }
 
     /** Whether the state has failed this entry, whose verdict it has not reached. */
@@ -48,6 +60,6 @@ final class FailedEntries {
         lastVerdict = stored.lastVerdict();
         early.clear();
         early.addAll(stored.early());
-        hashes.setComparable(early.isEmpty());
+        updateHashes();
     }
 }

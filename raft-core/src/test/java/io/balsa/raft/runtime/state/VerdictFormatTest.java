@@ -24,6 +24,7 @@ import io.balsa.raft.storage.LogPosition;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,8 @@ class VerdictFormatTest {
 
     private static final GroupState GROUP = new GroupState(new Levels(8, 1), History.of(5), true, new TreeMap<>());
     private static final Verdict ON_TWO = new Verdict(new TreeMap<>(Map.of(2L, "E")));
+
+    private final List<Long> checkpoints = new ArrayList<>();
 
     @Test
     void aVerdictListsItsEntriesByTheirExceptionsClass() {
@@ -102,7 +105,23 @@ class VerdictFormatTest {
         assertThat(restored(wrong).failures().firstContradicted(2)).hasValue(2);
     }
 
-    private static ReplicatedState stateAfterTheCommand(boolean knowsVerdict) {
+    @Test
+    void hashesAreComparedAgainAfterAForkThatLeavesTheVerdictBehind() {
+        ReplicatedState state = stateAfterTheCommand(/* knowsVerdict= */ true);
+        assertThat(checkpoints).containsExactly(1L);
+
+        var _ = state.apply(
+                EntryRun.of(
+                        3,
+                        2,
+                        EntryKind.MEMBERSHIP,
+                        List.of(SteppedNode.voters(1).encode())),
+                3);
+
+        assertThat(checkpoints).containsExactly(1L, 3L);
+    }
+
+    private ReplicatedState stateAfterTheCommand(boolean knowsVerdict) {
         ReplicatedState state = emptyState();
         if (knowsVerdict) {
             state.failures().verdicts().onCommitted(3, ON_TWO);
@@ -112,7 +131,7 @@ class VerdictFormatTest {
         return state;
     }
 
-    private static ReplicatedState restored(ReplicatedState source) throws IOException {
+    private ReplicatedState restored(ReplicatedState source) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         SnapshotContent.write(bytes, /* deflated= */ false, source.capture(), _ -> {});
         ReplicatedState state = emptyState();
@@ -124,11 +143,11 @@ class VerdictFormatTest {
         return state;
     }
 
-    private static ReplicatedState emptyState() {
+    private ReplicatedState emptyState() {
         StateMachine echo = Command::data;
         return new ReplicatedState(
                 new Application(echo),
-                new ResultHashes(0, new Quarantine(0), _ -> {}),
+                new ResultHashes(1, new Quarantine(0), checkpoint -> checkpoints.add(checkpoint.index())),
                 SupportedLevels.DEFAULT,
                 SessionLimits.STANDARD);
     }
