@@ -308,7 +308,7 @@ class FailedCommandsTest {
 
     @Test
     void aSkipOfLevel7ReplaysAtLevel8() {
-        machines = id -> new SumDatabase()::apply;
+        machines = id -> (BatchStateMachine) new SumDatabase()::apply;
         start();
         var _ = proposeTogether("1", "poison", "2");
         skip(fatal(), fatal().term());

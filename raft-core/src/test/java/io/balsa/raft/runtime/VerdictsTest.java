@@ -330,7 +330,7 @@ class VerdictsTest {
     @Test
     void waitsForTheOperatorIfItsLeaderHasCrashed() {
         cluster = new ThrowingCluster(Kind.TABLES);
-        pauseAllBeforeTheVerdict();
+        var _ = pauseAllBeforeTheVerdict();
 
         cluster.restart(cluster.leader);
         cluster.stepped.loses = _ -> false;
@@ -349,7 +349,7 @@ class VerdictsTest {
     @Test
     void needsNoOperatorIfItsLeaderHasResigned() {
         cluster = new ThrowingCluster(Kind.TABLES);
-        pauseAllBeforeTheVerdict();
+        var _ = pauseAllBeforeTheVerdict();
 
         CompletableFuture<Void> resigned =
                 cluster.stepped.server(cluster.leader).node.finishVerdicts();

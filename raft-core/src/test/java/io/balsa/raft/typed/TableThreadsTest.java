@@ -488,7 +488,7 @@ class TableThreadsTest {
         for (Supplier<Iterator<?>> scan : scans) {
             AtomicBoolean isAbandoned = new AtomicBoolean();
             Iterator<?> open =
-                    Call.NONE.stoppedBy(new Cancellation(isAbandoned::get)).run(scan::get);
+                    Call.NONE.stoppedBy(new Cancellation(isAbandoned::get)).run(scan);
             assertThat(open.next()).isNotNull();
 
             isAbandoned.set(true);

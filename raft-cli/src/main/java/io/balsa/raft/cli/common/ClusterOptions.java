@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
@@ -93,7 +94,7 @@ public final class ClusterOptions {
                 .map(option -> option.longestName()
                         + (option.arity().max() == 0
                                 ? ""
-                                : " " + ShellText.quoted(String.valueOf((Object) option.getValue()))))
+                                : " " + ShellText.quoted(Objects.toString(option.getValue()))))
                 .collect(Collectors.joining(" "));
     }
 

@@ -37,7 +37,8 @@ final class PlainTally implements Tally, TimedStateMachine, BatchStateMachine {
     public byte[] apply(Command command) {
         int index = (int) command.index();
         effects.set(index);
-        if (design.home() == Design.Home.UNDOING_DATABASE && ChangeScope.current() instanceof ChangeScope scope) {
+        ChangeScope scope = ChangeScope.current();
+        if (scope != null && design.home() == Design.Home.UNDOING_DATABASE) {
             scope.coverCommands();
             scope.onUndo(() -> effects.clear(index));
         }

@@ -82,7 +82,8 @@ public final class ThrowingRun {
 
     /** Plays one {@link Script} in place of the random faults. Consecutive seeds take the scripts in turn. */
     public static Result scripted(long seed, Optional<Trace> trace) {
-        Script script = Script.values()[Math.floorMod(seed, Script.values().length)];
+        List<Script> scripts = List.of(Script.values());
+        Script script = scripts.get(Math.floorMod(seed, scripts.size()));
         return new ThrowingRun(seed, /* onHosts= */ false, Optional.of(script), trace).run();
     }
 
