@@ -40,8 +40,10 @@ record VerdictFindings(GroupFindings groups, UnaryOperator<String> commandLine) 
         String skip = "skip " + entry.path("index").asLong()
                 + (groups.hosted() || group.group() != 0 ? " --group " + group.group() : "");
         return Optional.of(event + ", and the group waits, because the leaders of the terms "
-                + numbers(entry, "unvouchedTerms") + " cannot confirm that it threw there too. If the build has changed"
-                + " since, one of them may have acknowledged it, so deploy the previous build. Otherwise run: "
+                + numbers(entry, "unvouchedTerms")
+                + " cannot confirm that it threw there too. One of them may have acknowledged it, and a skip would then lose that write."
+                + " If the build has changed since, deploy the previous build. If the cause may be local or temporary, restart the nodes."
+                + " If their logs show that every attempt has thrown, also in the earlier processes, run: "
                 + commandLine.apply(skip));
     }
 

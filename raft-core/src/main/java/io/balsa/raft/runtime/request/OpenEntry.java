@@ -25,8 +25,7 @@ public record OpenEntry(
         }
         if (!unvouchedTerms.isEmpty()) {
             return event + ", and the earlier leader of term " + unvouchedTerms.getFirst()
-                    + " may have answered it. If the"
-                    + " build has changed since, deploy the previous one; otherwise run 'balsa skip " + index + "'";
+                    + " may have acknowledged it; 'balsa doctor' says when 'balsa skip " + index + "' is safe";
         }
         return event + ", and its verdict waits for "
                 + (awaitedMembers.isEmpty()
