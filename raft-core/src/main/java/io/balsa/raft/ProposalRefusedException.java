@@ -19,7 +19,7 @@ public final class ProposalRefusedException extends RaftException {
         TRANSFER_IN_PROGRESS,
         /** The command exceeds {@link RaftConfig#maxCommandBytes}, or the heap is too small to validate it. Do not retry. */
         TOO_LARGE,
-        /** No leader confirmed the read in time. It can be retried at once. */
+        /** No leader confirmed the read in time, or a rebuild overlapped its scan. It can be retried at once. */
         TIMED_OUT,
         /** A {@link CommandValidator} rejected the command, or it {@linkplain CommandFailedException failed}. Do not retry. */
         INVALID,

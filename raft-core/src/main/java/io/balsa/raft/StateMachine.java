@@ -71,7 +71,8 @@ public interface StateMachine {
     /**
      * Captures exactly the state applied so far. Commands wait during this call, so keep it cheap: use a persistent
      * map, a copy-on-write view or a database checkpoint. The writer serializes the state later, in the background. Unless the state
-     * machine is a database, the node also takes a snapshot before the first entry, at once and into memory.
+     * machine is a database, the node also takes a snapshot before the first entry, at once and into memory. It ends that one after 4 KiB, and
+     * then takes an ordinary one early.
      *
      * <p>If it throws, the node logs the failure and retries later.
      *

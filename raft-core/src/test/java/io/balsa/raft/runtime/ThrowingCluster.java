@@ -54,6 +54,7 @@ final class ThrowingCluster implements AutoCloseable {
         MUTABLE_STATE,
         TABLES_AND_CACHE,
         PLAIN,
+        LARGE_AT_FIRST,
         FOR_EACH,
         BATCH,
         DATABASE,
@@ -201,7 +202,7 @@ final class ThrowingCluster implements AutoCloseable {
             case TABLES_AND_CACHE -> new Cached(id);
             case STATE -> new Declared(id);
             case MUTABLE_STATE -> new InPlace(id);
-            case PLAIN -> new Plain(id);
+            case PLAIN, LARGE_AT_FIRST -> new Plain(id);
             case FOR_EACH -> new ForEach(id);
             case BATCH -> new Batch(id);
             case DATABASE -> databases.computeIfAbsent(id, Database::new);
@@ -338,13 +339,16 @@ final class ThrowingCluster implements AutoCloseable {
         @Override
         public Optional<SnapshotWriter> snapshot() {
             byte[] captured = bytes(Long.toString(sum));
-            return Optional.of(out -> out.write(captured));
+            return Optional.of(out -> {
+                out.write(captured);
+                out.write(bytes(" ".repeat(kind == Kind.LARGE_AT_FIRST ? 5000 : 0)));
+            });
         }
 
         @Override
         public void restore(InputStream in) throws IOException {
             onRestore.accept(id);
-            sum = Long.parseLong(new String(in.readAllBytes(), UTF_8));
+            sum = Long.parseLong(new String(in.readAllBytes(), UTF_8).strip());
         }
     }
 

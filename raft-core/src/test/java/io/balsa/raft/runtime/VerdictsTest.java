@@ -10,6 +10,7 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftSession;
 import io.balsa.raft.SessionRetry;
@@ -112,6 +113,35 @@ class VerdictsTest {
                     .extracting(RaftHealth.Problem::kind)
                     .containsExactly(RaftHealth.Kind.REBUILDING);
         });
+    }
+
+    @Test
+    void failsAScanThatItsRebuildOverlaps() {
+        cluster = new ThrowingCluster(Kind.PLAIN);
+        List<Runnable> queued = new ArrayList<>();
+        CompletableFuture<String> overlapped =
+                cluster.node(cluster.leader).readIndex().thenApplyAsync(_ -> "sum", queued::add);
+        cluster.advance(1);
+
+        var _ = cluster.propose(ODD);
+        CompletableFuture<String> later =
+                cluster.node(cluster.leader).readIndex().thenApplyAsync(_ -> "sum", queued::add);
+        cluster.advance(1);
+        queued.forEach(Runnable::run);
+
+        assertThat(overlapped.exceptionNow())
+                .isInstanceOf(ProposalRefusedException.class)
+                .hasMessageContaining("rebuilt");
+        assertThat(later).isCompletedWithValue("sum");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PLAIN, false", "LARGE_AT_FIRST, true"})
+    void needsAnEarlySnapshotOnlyOfALargeInitialState(Kind kind, boolean isTaken) {
+        cluster = new ThrowingCluster(kind);
+
+        assertThat(cluster.node(cluster.leader).snapshots().latest().isPresent())
+                .isEqualTo(isTaken);
     }
 
     @Test

@@ -86,7 +86,8 @@ public final class LocalSnapshots {
      * @param applyThread runs what it is given on the apply agent's thread
      */
     void poll(AppliedPosition position, long backlog, boolean busy, Consumer<Runnable> applyThread) {
-        if (isPossible(position) && trigger.isDue(position, busy || trigger.isLargeBacklog(backlog))) {
+        if (isPossible(position)
+                && (isFirstDue() || trigger.isDue(position, busy || trigger.isLargeBacklog(backlog)))) {
             CompletableFuture<SnapshotInfo> future = new CompletableFuture<>();
             retry = trigger.hasFailed() ? Optional.of(future) : Optional.empty();
             take(position, applyThread, Optional.empty(), future);
@@ -95,7 +96,11 @@ public final class LocalSnapshots {
 
     /** A cheap test that comes before {@link #poll} and {@link #nanosToDeadline}. */
     boolean mayBeDue(AppliedPosition position) {
-        return trigger.isReached(position, 1);
+        return trigger.isReached(position, 1) || isFirstDue();
+    }
+
+    private boolean isFirstDue() {
+        return library.application().needsFirstSnapshot() && !trigger.hasFailed();
     }
 
     public void thresholds(SnapshotConfig config) {
