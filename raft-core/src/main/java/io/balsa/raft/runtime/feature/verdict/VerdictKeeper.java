@@ -321,12 +321,15 @@ public final class VerdictKeeper implements Duty, MessageFilter {
         }
         if (!isResigning && testimony.leads()) {
             isResigning = true;
-            verdicts.setLimit(Math.min(verdicts.limit(), core.commitIndex()));
+            verdicts.setLimit(Math.min(verdicts.limit(), apply.appliedIndex()));
         }
-        if (isResigning && resignationIndex == 0 && (first != null || apply.appliedIndex() >= verdicts.limit())) {
+        if (isResigning && resignationIndex == 0 && verdicts.respects(apply.appliedIndex() + 1)) {
             var _ = Judge.append(new Resignation(testimony.shown(), testimony.ledTerms()), cycle);
             resignationIndex = core.lastIndex();
             giveUpNanos = nowNanos + 2 * core.heartbeatIntervalNanos();
+        }
+        if (core.leader().isEmpty() && giveUpNanos - nowNanos > 2 * core.heartbeatIntervalNanos()) {
+            giveUpNanos = nowNanos + 2 * core.heartbeatIntervalNanos(); // a transfer has its leader by then
         }
         boolean isDone = isResigning
                 ? resignationIndex != 0 && core.commitIndex() >= resignationIndex
