@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cli.BalsaMain;
@@ -290,7 +291,12 @@ class RestoreReplayTest {
     private void run(String data, Consumer<RaftNode> work) {
         try (Nodes nodes = new Nodes("bank")) {
             nodes.start(stored(nodes.builder(1).member(1, "http://127.0.0.1:1"), data));
-            work.accept(nodes.leader());
+            RaftNode node = nodes.leader();
+            // A new leader soon logs its membership, which could otherwise be the uncommitted end of the log.
+            await().until(
+                            node::status,
+                            status -> status.membershipIndex() > 0 && status.commitIndex() == status.lastIndex());
+            work.accept(node);
         }
     }
 

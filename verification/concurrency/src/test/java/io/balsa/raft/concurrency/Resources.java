@@ -3,6 +3,7 @@ package io.balsa.raft.concurrency;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.GroupException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftHost;
@@ -114,7 +115,9 @@ final class Resources {
         if (!(expected
                 || root instanceof RaftException
                 || root instanceof GroupException
-                || root instanceof Chaos.Injected)) {
+                || root instanceof Chaos.Injected
+                || (root instanceof CommandFailedException
+                        && root.getMessage().contains(Chaos.Injected.class.getName())))) {
             onFault(root);
         }
     }

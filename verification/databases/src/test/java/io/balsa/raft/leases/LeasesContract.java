@@ -65,7 +65,7 @@ abstract class LeasesContract<S extends TimedStateMachine> {
             held.complete(null);
             released.join();
         } else if (command == FAIL) {
-            throw new IllegalStateException("failed on purpose");
+            throw new InternalError("failed on purpose"); // an exception would only fail the command
         }
     }
 

@@ -107,7 +107,7 @@ class LivePageIT {
         return (KvState) Proxy.newProxyInstance(
                 KvState.class.getClassLoader(), new Class<?>[] {KvState.class}, (proxy, method, arguments) -> {
                     if (broken.get() && method.getName().startsWith("apply")) {
-                        throw new IllegalStateException("a bug in apply");
+                        throw new InternalError("a bug in apply");
                     }
                     return method.invoke(state, arguments);
                 });
