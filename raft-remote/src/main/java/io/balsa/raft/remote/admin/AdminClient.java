@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -251,10 +252,25 @@ public final class AdminClient {
         }
     }
 
-    /** Reads the committed entries after this position from a full replica. Fails with status 404 if it has no admin routes. */
+    /**
+     * Reads the committed entries after this position from a full replica. Fails with status 404 if it has no admin routes. The timeout
+     * limits each stall, not the transfer.
+     */
     public LogPage log(URI server, LogPosition after) {
+        return log(server, after, OptionalInt.empty());
+    }
+
+    /**
+     * Like {@link #log(URI, LogPosition)}, but the server sends no entries that follow a different one.
+     *
+     * @param checksum that of the entry at the position, as an {@code EntryRun} of its own
+     */
+    public LogPage log(URI server, LogPosition after, OptionalInt checksum) {
+        Map<String, String> headers = checksum.isPresent()
+                ? Map.of(LogPage.CHECKSUM_HEADER, HexFormat.of().toHexDigits(checksum.getAsInt()))
+                : Map.of();
         String path = inGroup("/admin/log?after=" + after.index() + "&term=" + after.term());
-        byte[] body = http.sendTo(server, "GET", path).requireSuccess().body();
+        byte[] body = http.fetch(server, path, headers).requireSuccess().body();
         try {
             return LogPage.decode(body);
         } catch (IllegalArgumentException e) {

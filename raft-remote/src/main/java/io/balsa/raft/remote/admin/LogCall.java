@@ -10,7 +10,9 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StorageException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code GET /admin/log}. Its read index proves that the server is not partitioned, and shows how far the caller trails. */
@@ -28,10 +30,34 @@ record LogCall(RaftNode node, Request request) {
                 READ_INDEX_TIMEOUT,
                 readIndex -> Outcomes.await(
                         node.snapshots().committedEntries(after, LogPage.FULL_BYTES),
-                        runs -> page(LogPage.Status.FOLLOWS, readIndex, runs),
+                        runs -> joined(after, readIndex, runs),
                         failure -> failedRead(readIndex, failure)),
                 LogCall::unavailable);
         return reply.status() == 504 ? Response.error(503, "this server cannot reach a quorum") : reply;
+    }
+
+    /**
+     * A cluster whose disks were rolled back repeats indexes and terms. So before the caller continues its log, its last entry is compared,
+     * unless that is compacted or begins its term. An idle cluster thus reads nothing.
+     */
+    private Response joined(LogPosition after, long readIndex, List<EntryRun> runs) throws IOException {
+        Optional<String> theirs = request.header(LogPage.CHECKSUM_HEADER);
+        long index = after.index();
+        if (runs.isEmpty() || theirs.isEmpty() || index <= 1) {
+            return page(LogPage.Status.FOLLOWS, readIndex, runs);
+        }
+        return Outcomes.await(
+                node.snapshots().committedEntries(new LogPosition(index - 1, after.term()), 1),
+                ours -> theirs.get()
+                                .equals(HexFormat.of()
+                                        .toHexDigits(ours.getFirst()
+                                                .slice(index, index)
+                                                .checksum()))
+                        ? page(LogPage.Status.FOLLOWS, readIndex, runs)
+                        : page(LogPage.Status.CONFLICT, readIndex, List.of()),
+                failure -> failure instanceof StorageException || failure instanceof IllegalArgumentException
+                        ? page(LogPage.Status.FOLLOWS, readIndex, runs)
+                        : unavailable(failure));
     }
 
     private long number(String name) {

@@ -17,6 +17,9 @@ import java.util.List;
  */
 public record LogPage(Status status, String historyId, long readIndex, List<EntryRun> runs) {
 
+    /** The request's header with the checksum of the caller's last entry. A server of release 9 ignores it. */
+    static final String CHECKSUM_HEADER = "Balsa-Entry-Checksum";
+
     /** A page ends with the run that reaches this size. */
     public static final int FULL_BYTES = 4 << 20;
 
@@ -26,7 +29,7 @@ public record LogPage(Status status, String historyId, long readIndex, List<Entr
         FOLLOWS,
         /** The server has compacted the position, or cannot read its log there. */
         GONE,
-        /** The server has committed an entry of another term at that index. */
+        /** The server has committed another entry at that index. */
         CONFLICT
     }
 

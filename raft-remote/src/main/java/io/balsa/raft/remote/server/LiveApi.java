@@ -83,7 +83,7 @@ public final class LiveApi implements AutoCloseable {
         // A host replaces a replica that it restarts. When the stream ends, the browser reconnects to the new one.
         CompletableFuture<Void> terminated = node.terminated();
         if (!terminated.isDone()) {
-            var _ = terminated.whenCompleteAsync((none, failure) -> end(page));
+            var _ = terminated.whenCompleteAsync((_, _) -> end(page), Thread::startVirtualThread);
         }
         return page.stream().open(() -> {
             terminated.cancel(false);
