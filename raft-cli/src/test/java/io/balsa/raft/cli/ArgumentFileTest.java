@@ -8,10 +8,10 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.ParameterException;
 
 final class ArgumentFileTest {
@@ -19,9 +19,10 @@ final class ArgumentFileTest {
     @TempDir
     private Path directory;
 
-    @Test
-    void utf8IsExpanded() throws IOException {
-        Path file = Files.writeString(directory.resolve("arguments"), "# cl\u00e9\r\nstatus --cluster a:1\r\n");
+    @ParameterizedTest
+    @ValueSource(strings = {"# cl\u00e9\r\nstatus", "\uFEFF# cl\u00e9\r\nstatus", "\uFEFFstatus", "\uFEFF'status'"})
+    void utf8IsExpanded(String start) throws IOException {
+        Path file = Files.writeString(directory.resolve("arguments"), start + " --cluster a:1\r\n");
 
         assertThat(BalsaMain.commandLine().parseArgs("@" + file).expandedArgs())
                 .containsExactly("status", "--cluster", "a:1");

@@ -84,15 +84,16 @@ public final class KvCommandLine extends CommandLine {
         return argument;
     }
 
-    /** The words of an argument file, by picocli's rules; the argument itself if it names no readable file. */
+    /** The words of an argument file, by picocli's rules but without a byte order mark; the argument itself if it names no readable file. */
     private static List<String> wordsOf(String argument) {
         if (new File(argument.substring(1)).isDirectory()) {
             return List.of(argument);
         }
         return new CommandLine(CommandSpec.create())
-                .setUnmatchedArgumentsAllowed(true)
-                .parseArgs(argument)
-                .expandedArgs();
+                .setUnmatchedArgumentsAllowed(true).parseArgs(argument).expandedArgs().stream()
+                        .filter(word -> !word.equals("\uFEFF"))
+                        .map(word -> word.replaceFirst("^\uFEFF", ""))
+                        .toList();
     }
 
     private static boolean isOversized(String argument) {

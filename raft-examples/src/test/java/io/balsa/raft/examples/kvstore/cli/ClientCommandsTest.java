@@ -224,6 +224,14 @@ class ClientCommandsTest extends FakeServerFixture {
     }
 
     @Test
+    @DisplayName("read a file of arguments that begins with a byte order mark")
+    void readMarkedArguments() throws IOException {
+        Path line = Files.writeString(directory.resolve("line"), "\uFEFF--help\r\n");
+
+        assertThat(Examples.kvstore("@" + line)).isEqualTo(Examples.kvstore("--help"));
+    }
+
+    @Test
     @DisplayName("refuse an argument that the locale could not decode")
     void refuseUndecodableArguments() {
         Result run = run("put", "a", new String("grüß".getBytes(StandardCharsets.UTF_8), StandardCharsets.US_ASCII));
