@@ -50,7 +50,7 @@ public final class ArchiveCommand {
             name = "run",
             description = {
                 "Copies the committed log until it is stopped. The cluster never waits for it.",
-                "--timeout limits each read (default: 4s) and each stall of a backup."
+                "--timeout limits each stall of a read (default: 4s) or of a backup."
             })
     static final class Run extends Subcommand {
 
@@ -86,6 +86,10 @@ public final class ArchiveCommand {
             if (baseEvery.isZero() || keep.isZero()) {
                 throw usageError("--base-every and --keep must be positive");
             }
+            if (keep.compareTo(baseEvery) < 0) {
+                throw usageError(
+                        "--keep must be at least --base-every, whose defaults are 168h and 6h; 'm' means minutes");
+            }
             DataPath.check("DIR", directory);
             Archive archive = new Archive(new NioDisk(directory));
             Archiver.Settings settings =
@@ -93,9 +97,18 @@ public final class ArchiveCommand {
             try (Servers servers = new Servers(options, directory);
                     Closeable ignored = archive.lock();
                     Archiver archiver = new Archiver(archive, servers, settings, InstantSource.system(), this::warn)) {
+                try {
+                    archive.recordInterval(baseEvery);
+                } catch (IOException e) { // the archive must start on a full disk, because it can free some of it
+                    warn("'archive check' may not know --base-every: " + e);
+                }
                 while (true) {
                     Thread.sleep(archiver.step().toMillis());
                 }
+            } catch (OutOfMemoryError e) {
+                throw new CommandFailure("a command does not fit into the heap of "
+                        + (Runtime.getRuntime().maxMemory() >> 20)
+                        + " MiB; start Java with an -Xmx of at least five times the largest command");
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.balsa.raft.cli.archive;
 
 import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.replay.Replay;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StorageException;
@@ -12,6 +13,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -102,27 +105,33 @@ final class Archiver implements AutoCloseable {
     }
 
     /** Leaves no follower if there is no generation, or the newest one is corrupt. */
-    private void openNewest() throws IOException {
+    private void openNewest() throws IOException, CommandFailure {
+        Optional<String> refusal = archive.refusal();
+        if (refusal.isPresent()) {
+            throw new CommandFailure(refusal.get());
+        }
         List<Generation> all = archive.generations();
         if (!all.isEmpty()) {
             Generation newest = all.get(all.size() - 1);
             try {
                 open(newest, newest.backup().verified());
             } catch (IOException | CorruptionException e) {
-                report.accept("GAP: " + newest.name() + " is corrupt, so a new generation begins: " + e.getMessage());
+                report.accept(
+                        "GAP: " + newest.name() + " is corrupt, so a new generation begins: " + Replay.reasonOf(e));
             }
         }
         mustOpen = false;
     }
 
     private void open(Generation generation, Backup.Head base) throws IOException {
+        generation.reopen();
         based = generation.marks().first().map(Marks.Mark::time).orElseGet(clock::instant);
         GenerationLog log = new GenerationLog(generation, base, settings.segmentBytes);
         if (log.last().index() < base.info().index()) {
             log.close();
             throw new IOException("its log is missing");
         }
-        follower = new Follower(log, source, clock);
+        follower = new Follower(log, archive, source, clock);
         inGap = false;
     }
 
@@ -130,7 +139,9 @@ final class Archiver implements AutoCloseable {
         Follower current = follower;
         if (current == null) {
             if (download == null && isBackupDue()) {
-                source.after(LogPosition.ZERO); // refuses servers whose log could never follow the backup
+                source.after(
+                        LogPosition.ZERO,
+                        OptionalInt.empty()); // refuses servers whose log could never follow the backup
             }
             return Follower.Progress.GAP;
         }
@@ -166,6 +177,12 @@ final class Archiver implements AutoCloseable {
                 download = pending;
                 return;
             }
+            download = pending; // for another attempt if no server replies
+            OptionalInt checksum = source.checksumOf(base.info().last());
+            download = null;
+            if (checksum.isPresent()) {
+                pending.draft.recordLastChecksum(checksum.getAsInt());
+            }
             mustOpen = true; // a publication that fails may still have happened
             new Succession(archive, settings.segmentBytes).publish(pending.draft, previous);
             close();
@@ -189,7 +206,8 @@ final class Archiver implements AutoCloseable {
     private void prune() throws IOException {
         if (download == null) {
             pruned = clock.instant();
-            archive.prune(follower == null ? Instant.MIN : pruned.minus(settings.keep), report);
+            long kept = settings.keep.dividedBy(settings.baseEvery) + 1;
+            archive.prune(follower == null ? Instant.MIN : pruned.minus(settings.keep), kept, report);
         }
     }
 

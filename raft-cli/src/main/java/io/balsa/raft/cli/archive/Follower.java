@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/** Copies pages to the newest generation's log, and marks the times at which that log is complete. Not thread-safe. */
+/** Copies pages to the newest generation's log, and marks when that log has grown or is complete. Not thread-safe. */
 final class Follower {
 
     private static final Duration MARK_INTERVAL = Duration.ofSeconds(1);
@@ -24,44 +24,42 @@ final class Follower {
     }
 
     final GenerationLog log;
+    private final Archive archive;
     private final Source source;
     private final InstantSource clock;
     private Instant marked = Instant.EPOCH;
     private Instant previousPoll = Instant.EPOCH;
     private long previousReadIndex;
 
-    Follower(GenerationLog log, Source source, InstantSource clock) {
+    Follower(GenerationLog log, Archive archive, Source source, InstantSource clock) {
         this.log = log;
+        this.archive = archive;
         this.source = source;
         this.clock = clock;
     }
 
     Progress poll() throws IOException, CommandFailure {
         Instant asked = clock.instant();
-        LogPage page = source.after(log.last());
+        LogPage page = source.after(log.last(), log.lastChecksum());
         Succession.requireHistory(log.base.historyId(), page.historyId());
         if (page.status() == LogPage.Status.CONFLICT
                 || page.readIndex() < log.last().index()) {
-            throw Succession.rolledBack(log.last().index());
+            throw archive.refuseRollback(log.last().index());
         }
         if (page.status() == LogPage.Status.GONE) {
             return Progress.GAP;
         }
         log.append(page.runs());
         Instant now = clock.instant();
-        // Under load a server's log trails its read index, so the previous poll sets the goal, unless that was long
-        // ago.
+        // Under load a server's log trails its read index, so a recent previous poll sets the goal.
         long goal = hasPassed(FRESH, previousPoll, now) ? page.readIndex() : previousReadIndex;
         previousPoll = asked;
         previousReadIndex = page.readIndex();
         boolean isCaughtUp = log.last().index() >= goal;
-        boolean marks = isCaughtUp && hasPassed(MARK_INTERVAL, marked, now);
-        if (marks || !page.runs().isEmpty()) {
+        if (!page.runs().isEmpty() || (isCaughtUp && hasPassed(MARK_INTERVAL, marked, now))) {
             log.sync();
-        }
-        if (marks) {
-            log.generation.marks().add(now, log.last().index());
-            marked = now;
+            log.generation.marks().add(new Marks.Mark(now, log.last().index(), isCaughtUp));
+            marked = isCaughtUp ? now : marked;
         }
         if (page.runBytes() >= LogPage.FULL_BYTES / 2) {
             return Progress.BEHIND;

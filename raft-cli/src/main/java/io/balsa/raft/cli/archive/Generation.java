@@ -2,9 +2,13 @@ package io.balsa.raft.cli.archive;
 
 import io.balsa.raft.storage.file.Disk;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +24,16 @@ record Generation(String name, Disk disk) {
     static final String TIMES = "times";
     private static final String UNPUBLISHED = "unpublished";
     private static final Pattern GAP = Pattern.compile("gap-(\\d+)-(\\d+)");
+    private static final Pattern ENTRY = Pattern.compile("entry-(\\p{XDigit}{8})");
+    private static final Pattern CONTINUED = Pattern.compile("continued-(\\d{1,18})");
+
+    /** Entries that no earlier generation is known to have. */
+    record Gap(long from, long to) {
+        @Override
+        public String toString() {
+            return "the entries " + from + " to " + to;
+        }
+    }
 
     void create() throws IOException {
         disk.createDirectory();
@@ -40,6 +54,8 @@ record Generation(String name, Disk disk) {
             return !files.isEmpty() && !files.contains(UNPUBLISHED);
         } catch (NoSuchFileException pruned) {
             return false;
+        } catch (AccessDeniedException unreadable) {
+            return true; // so that it is reported, and hides no other
         }
     }
 
@@ -56,12 +72,63 @@ record Generation(String name, Disk disk) {
         disk.create("gap-" + from + "-" + to).close();
     }
 
-    /** The entries that are missing before this generation, in words. */
-    Optional<String> gap() throws IOException {
+    Optional<Gap> gap() throws IOException {
+        return named(GAP).map(range -> new Gap(Long.parseLong(range.group(1)), Long.parseLong(range.group(2))));
+    }
+
+    /** Records in a draft the checksum of its backup's last entry, which its log lacks. */
+    void recordLastChecksum(int checksum) throws IOException {
+        disk.create("entry-" + HexFormat.of().toHexDigits(checksum)).close();
+    }
+
+    OptionalInt lastChecksum() throws IOException {
+        return named(ENTRY).stream()
+                .mapToInt(name -> HexFormat.fromHexDigits(name.group(1)))
+                .findFirst();
+    }
+
+    /** Records that a later generation is published, and how many marks this one has for good. */
+    void recordSuccessor() throws IOException {
+        disk.create("continued-" + marks().count()).close();
+        disk.syncDirectory();
+    }
+
+    boolean hasSuccessor() throws IOException {
+        return named(CONTINUED).isPresent();
+    }
+
+    /** Prepares the newest generation for more marks. An operator may have deleted its successor. */
+    void reopen() throws IOException {
+        marks().reopen();
+        if (hasSuccessor()) {
+            deleteFiles(disk, CONTINUED.asMatchPredicate());
+        }
+    }
+
+    /**
+     * The marks, with an empty one wherever some are lost.
+     *
+     * @param isNewest whether the last line may be torn, or still being written
+     */
+    List<Optional<Marks.Mark>> timeline(boolean isNewest) throws IOException {
+        long recorded =
+                named(CONTINUED).map(name -> Long.parseLong(name.group(1))).orElse(0L);
+        List<Optional<Marks.Mark>> lines = new ArrayList<>(marks().lines());
+        if (lines.size() < recorded) {
+            lines.add(Optional.empty());
+        } else if (isNewest
+                && disk.list().contains(TIMES)
+                && !lines.isEmpty()
+                && lines.getLast().isEmpty()) {
+            lines.removeLast();
+        }
+        return lines;
+    }
+
+    private Optional<Matcher> named(Pattern pattern) throws IOException {
         return disk.list().stream()
-                .map(GAP::matcher)
+                .map(pattern::matcher)
                 .filter(Matcher::matches)
-                .map(range -> "the entries " + range.group(1) + " to " + range.group(2))
                 .findFirst();
     }
 
@@ -73,6 +140,7 @@ record Generation(String name, Disk disk) {
             disk.create(UNPUBLISHED).close();
         }
         disk.syncDirectory();
+        deleteFiles(disk, BACKUP::equals); // first, because a foreign file may stop the rest
         if (disk.list().contains(LOG)) {
             deleteFiles(disk.directory(LOG), file -> true);
             disk.directory(LOG).deleteDirectory();

@@ -21,6 +21,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** A generation's open log. It is a witness's store: a marker stands for the backup, and the entries follow it. Not thread-safe. */
 final class GenerationLog implements AutoCloseable {
@@ -31,11 +32,14 @@ final class GenerationLog implements AutoCloseable {
     final Generation generation;
     final Backup.Head base;
     private final FileStorage storage;
+    private final OptionalInt baseChecksum;
     private LogPosition last;
+    private OptionalInt lastChecksum;
 
     /** Opens the store, or creates an empty one that needs {@link #seed}. */
-    GenerationLog(Generation generation, Backup.Head base, int segmentBytes) {
+    GenerationLog(Generation generation, Backup.Head base, int segmentBytes) throws IOException {
         this.generation = generation;
+        baseChecksum = generation.lastChecksum();
         this.base = base;
         storage = FileStorage.builder(generation.disk().directory(Generation.LOG))
                 .segmentBytes(segmentBytes)
@@ -46,10 +50,25 @@ final class GenerationLog implements AutoCloseable {
                         new NodeIdentity(base.cluster(), OWNER, storeId),
                         base.info().membership())
                 .last();
+        lastChecksum = checksumAt(last.index());
     }
 
     LogPosition last() {
         return last;
+    }
+
+    /** The checksum of the last entry as a run of its own, if it is known. */
+    OptionalInt lastChecksum() {
+        return lastChecksum;
+    }
+
+    private OptionalInt checksumAt(long index) {
+        return index <= base.info().index()
+                ? baseChecksum
+                : OptionalInt.of(storage.read(index, index, 1)
+                        .getFirst()
+                        .slice(index, index)
+                        .checksum());
     }
 
     /** Makes an empty log begin after the backup. */
@@ -78,12 +97,13 @@ final class GenerationLog implements AutoCloseable {
         }
     }
 
-    /** Whether this log has the position. Its index must not lie after the end. */
-    boolean has(LogPosition position) {
+    /** Whether this log has the entry, as far as its checksum is known. Its index must not lie after the end. */
+    boolean has(LogPosition position, OptionalInt checksum) {
         long index = position.index();
-        return index <= base.info().index()
+        boolean hasPosition = index <= base.info().index()
                 ? position.equals(base.info().last())
-                : storage.read(index, index, 1).get(0).term() == position.term();
+                : storage.read(index, index, 1).getFirst().term() == position.term();
+        return hasPosition && checksumAt(index).stream().allMatch(ours -> ours == checksum.orElse(ours));
     }
 
     void append(List<EntryRun> runs) {
@@ -96,6 +116,7 @@ final class GenerationLog implements AutoCloseable {
             }
             storage.append(run);
             last = run.lastPosition();
+            lastChecksum = OptionalInt.of(run.slice(last.index(), last.index()).checksum());
         }
     }
 

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /** A generation's time marks: lines of equal length, each with a checksum, so that a torn or corrupt one spoils no other. */
@@ -32,15 +31,31 @@ record Marks(Disk disk, String file) {
     private static final int TEXT_BYTES = TIME_BYTES + 1 + 19;
     private static final int LINE_BYTES = TEXT_BYTES + 1 + 8 + 1;
 
-    /** At this time on the archive's clock, the archive had caught up, and its log ended at the index. */
-    record Mark(Instant time, long index) {}
+    /**
+     * At this time on the archive's clock, its log ended at the index.
+     *
+     * @param isComplete whether the archive had caught up
+     */
+    record Mark(Instant time, long index, boolean isComplete) {}
 
     /** Durably adds a mark. Its time is rounded up, so that none of its entries was committed after it. */
-    void add(Instant time, long index) throws IOException {
-        String text = TIME.format(time.plusNanos(999_999)) + String.format(Locale.ROOT, " %019d", index);
-        try (DiskFile out = disk.list().contains(file) ? disk.open(file) : disk.create(file)) {
+    void add(Mark mark) throws IOException {
+        String text = TIME.format(mark.time.plusNanos(999_999))
+                + String.format(Locale.ROOT, mark.isComplete ? " %019d" : " %+019d", mark.index);
+        try (DiskFile out = disk.open(file)) {
             out.writeAll(US_ASCII.encode(line(text)), out.size() / LINE_BYTES * LINE_BYTES);
             out.force();
+        }
+    }
+
+    /** Prepares the file for more marks. It drops a last line that a crash has torn, which would otherwise count as corruption. */
+    void reopen() throws IOException {
+        try (DiskFile out = disk.open(file)) {
+            long lines = out.size() / LINE_BYTES;
+            if (lines > 0 && read(out, lines - 1).isEmpty()) {
+                out.truncate((lines - 1) * LINE_BYTES);
+                out.force();
+            }
         }
     }
 
@@ -50,31 +65,56 @@ record Marks(Disk disk, String file) {
         return text + " " + HexFormat.of().toHexDigits((int) checksum.getValue()) + "\n";
     }
 
-    /** The intact marks, in the order of their writing. */
-    List<Mark> all() throws IOException {
-        return read().toList();
-    }
-
-    Optional<Mark> first() throws IOException {
-        return read().findFirst();
-    }
-
-    Optional<Mark> last() throws IOException {
-        return read().reduce((earlier, later) -> later);
-    }
-
-    private Stream<Mark> read() throws IOException {
+    /** The lines in the order of their writing. A corrupt line is empty, and so is the only line of a missing file. */
+    List<Optional<Mark>> lines() throws IOException {
         try (DiskFile in = disk.open(file)) {
             ByteBuffer bytes = in.readAll(ByteBuffer.allocate(Math.toIntExact(in.size())), 0);
             return IntStream.range(0, bytes.limit() / LINE_BYTES)
-                    .mapToObj(i -> US_ASCII.decode(bytes.slice(i * LINE_BYTES, LINE_BYTES))
-                            .toString())
-                    .filter(line -> line.equals(line(line.substring(0, TEXT_BYTES))))
-                    .map(line -> new Mark(
-                            Instant.parse(line.substring(0, TIME_BYTES)),
-                            Long.parseLong(line.substring(TIME_BYTES + 1, TEXT_BYTES))));
+                    .mapToObj(i -> parse(bytes, i * LINE_BYTES))
+                    .toList();
         } catch (NoSuchFileException e) {
-            return Stream.empty();
+            return List.of(Optional.empty());
         }
+    }
+
+    long count() throws IOException {
+        try (DiskFile in = disk.open(file)) {
+            return in.size() / LINE_BYTES;
+        }
+    }
+
+    Optional<Mark> first() throws IOException {
+        return nearestIntact(/* isFromEnd= */ false);
+    }
+
+    Optional<Mark> last() throws IOException {
+        return nearestIntact(/* isFromEnd= */ true);
+    }
+
+    private Optional<Mark> nearestIntact(boolean isFromEnd) throws IOException {
+        try (DiskFile in = disk.open(file)) {
+            long lines = in.size() / LINE_BYTES;
+            Optional<Mark> mark = Optional.empty();
+            for (long i = 0; i < lines && mark.isEmpty(); i++) {
+                mark = read(in, isFromEnd ? lines - 1 - i : i);
+            }
+            return mark;
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<Mark> read(DiskFile in, long line) throws IOException {
+        return parse(in.readAll(ByteBuffer.allocate(LINE_BYTES), line * LINE_BYTES), 0);
+    }
+
+    private static Optional<Mark> parse(ByteBuffer bytes, int at) {
+        String line = new String(bytes.array(), at, LINE_BYTES, US_ASCII);
+        if (!line.equals(line(line.substring(0, TEXT_BYTES)))) {
+            return Optional.empty();
+        }
+        String index = line.substring(TIME_BYTES + 1, TEXT_BYTES);
+        return Optional.of(
+                new Mark(Instant.parse(line.substring(0, TIME_BYTES)), Long.parseLong(index), !index.startsWith("+")));
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.raft.cli.archive;
 
 import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.replay.Replay;
 import io.balsa.raft.storage.file.io.ReadOnlyDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,17 +9,40 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a restore takes from an archive.
  *
+ * @param lastChecksum that of the backup's last entry, if it is known
  * @param logs the log after the backup, and those of all later generations, oldest first
  * @param index the last entry to restore; null for all
  * @param notes what the operator should know about the choice
+ * @param markedIndex how far a restore of all entries must reach
+ * @param doubt why nothing shows how far that is
  */
 public record RecoveryPoint(
-        Path backup, List<Path> logs, @Nullable Long index, List<String> notes) {
+        Path backup,
+        OptionalInt lastChecksum,
+        List<Path> logs,
+        @Nullable Long index,
+        List<String> notes,
+        long markedIndex,
+        Optional<String> doubt) {
+
+    public static RecoveryPoint ofBackup(Path file, @Nullable Long toIndex) {
+        return new RecoveryPoint(file, OptionalInt.empty(), List.of(), toIndex, List.of(), 0, Optional.empty());
+    }
+
+    /** All entries of one generation, which must reach this index. */
+    static RecoveryPoint ofAll(Path directory, Generation generation, long markedIndex) throws IOException {
+        Path log = directory.resolve(generation.name()).resolve(Generation.LOG);
+        Path backup = log.resolveSibling(Generation.BACKUP);
+        return new RecoveryPoint(
+                backup, generation.lastChecksum(), List.of(log), null, List.of(), markedIndex, Optional.empty());
+    }
 
     public static boolean isArchive(Path directory) throws CommandFailure {
         try {
@@ -32,29 +56,54 @@ public record RecoveryPoint(
     public static RecoveryPoint in(Path directory, @Nullable Long toIndex, @Nullable Instant toTime)
             throws CommandFailure {
         try {
-            List<Generation> all = Archive.reading(directory).generations();
+            Archive archive = Archive.reading(directory);
+            List<Generation> all = archive.generations();
             List<String> notes = new ArrayList<>();
             Long index = toIndex;
+            long markedIndex = 0;
+            Optional<String> doubt = Optional.empty();
             if (toTime != null) {
                 Marks.Mark mark = markAt(all, toTime);
                 index = mark.index();
                 notes.add("it has the state of " + mark.time() + ", at index " + index);
             } else if (toIndex == null && !all.isEmpty()) {
+                for (Generation generation : all) {
+                    markedIndex =
+                            generation.marks().last().map(Marks.Mark::index).orElse(markedIndex);
+                }
+                List<Optional<Marks.Mark>> marks = all.getLast().timeline(/* isNewest= */ true);
+                if (archive.hasLostNewest(all)) {
+                    doubt = Optional.of("the generation after " + all.getLast().name() + " is missing");
+                } else if (!marks.isEmpty() && marks.getLast().isEmpty()) {
+                    doubt = Optional.of("the last marks of " + all.getLast().name() + " are corrupt or missing");
+                }
                 notes.add("the archive is known to be complete up to "
-                        + all.get(all.size() - 1)
-                                .marks()
-                                .last()
+                        + marks.reversed().stream()
+                                .flatMap(Optional::stream)
+                                .filter(Marks.Mark::isComplete)
                                 .map(mark -> mark.time().toString())
+                                .findFirst()
                                 .orElse("its newest backup"));
             }
-            List<Path> needed = all.subList(firstFor(all, index, notes), all.size()).stream()
-                    .map(generation -> directory.resolve(generation.name()))
+            List<Generation> needed = all.subList(firstFor(all, index, notes), all.size());
+            List<Path> logs = needed.stream()
+                    .map(generation -> directory.resolve(generation.name()).resolve(Generation.LOG))
                     .toList();
-            List<Path> logs =
-                    needed.stream().map(path -> path.resolve(Generation.LOG)).toList();
-            return new RecoveryPoint(needed.get(0).resolve(Generation.BACKUP), logs, index, notes);
+            Path backup = logs.getFirst().resolveSibling(Generation.BACKUP);
+            return new RecoveryPoint(backup, needed.getFirst().lastChecksum(), logs, index, notes, markedIndex, doubt);
         } catch (IOException e) {
             throw unreadable(directory, e);
+        }
+    }
+
+    /** Refuses a restore of all entries that ends at this index, if the archive had more or may have had. */
+    public void requireComplete(long lastIndex) throws CommandFailure {
+        if (lastIndex < markedIndex) {
+            throw Replay.incompleteArchive(
+                    "the entries end at " + lastIndex + ", but the archive's marks reach " + markedIndex, lastIndex);
+        }
+        if (doubt.isPresent()) {
+            throw Replay.incompleteArchive(doubt.get(), lastIndex);
         }
     }
 
@@ -79,30 +128,43 @@ public record RecoveryPoint(
      * is refused, because the archive may lack the writes before it.
      */
     static Marks.Mark markAt(List<Generation> all, Instant time) throws IOException, CommandFailure {
+        Marks.Mark earliest = null;
         Marks.Mark before = null;
+        boolean wasFollowing = false; // shortly before the time
+        boolean hasLostMarks = false; // since the last one before the time
         for (Generation generation : all) {
-            for (Marks.Mark mark : generation.marks().all()) {
-                boolean endsPass = before != null
-                        && (mark.time().isAfter(time) || mark.time().isBefore(before.time()));
-                if (before != null && endsPass && isClose(before, time)) {
+            for (Optional<Marks.Mark> line : generation.timeline(generation.equals(all.getLast()))) {
+                if (line.isEmpty()) {
+                    hasLostMarks = true;
+                    continue;
+                }
+                Marks.Mark mark = line.get();
+                earliest = earliest == null && mark.isComplete() ? mark : earliest;
+                boolean isLater = mark.time().isAfter(time);
+                if (before != null
+                        && wasFollowing
+                        && !hasLostMarks
+                        && (isLater || mark.time().isBefore(before.time()))) {
                     return before;
-                } else if (!mark.time().isAfter(time)) {
+                } else if (!isLater) {
                     before = mark;
+                    hasLostMarks = false;
+                    wasFollowing = mark.isComplete()
+                            ? !mark.time().plus(Marks.TOLERANCE).isBefore(time)
+                            : wasFollowing;
                 }
             }
         }
-        if (before != null && before.time().equals(time)) {
+        if (before != null && wasFollowing && before.time().equals(time)) {
             return before;
         }
-        throw new CommandFailure("the archive was not following the cluster at " + time + "; "
-                + (before == null
-                        ? "it has no mark before that"
-                        : "its last mark before that is index " + before.index() + " at " + before.time())
-                + ". See 'archive check', and choose another time or --to-index");
-    }
-
-    private static boolean isClose(Marks.Mark mark, Instant time) {
-        return !mark.time().plus(Marks.TOLERANCE).isBefore(time);
+        String nearest = before != null
+                ? "its last mark before that is index " + before.index() + " at " + before.time()
+                : earliest != null ? "the earliest time that it can restore is " + earliest.time() : "it has no mark";
+        throw new CommandFailure(
+                (hasLostMarks ? "the archive has lost marks, and cannot show that it was" : "the archive was not")
+                        + " following the cluster at " + time + "; " + nearest
+                        + ". See 'archive check', and choose another time or --to-index");
     }
 
     private static CommandFailure unreadable(Path directory, IOException failure) {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -42,7 +43,7 @@ final class Servers implements Source, AutoCloseable {
     }
 
     @Override
-    public LogPage after(LogPosition position) throws CommandFailure {
+    public LogPage after(LogPosition position, OptionalInt checksum) throws CommandFailure {
         LogPage gone = null;
         List<String> reasons = new ArrayList<>();
         boolean mayPass = false;
@@ -50,7 +51,7 @@ final class Servers implements Source, AutoCloseable {
             URI server = servers.get(0);
             try {
                 requireStandalone(server);
-                LogPage page = pages.log(server, position);
+                LogPage page = pages.log(server, position, checksum);
                 if (page.historyId().isEmpty()) {
                     reasons.add(server + " has no history id; run 'upgrade'");
                     mayPass = true;

@@ -3,6 +3,7 @@ package io.balsa.raft.cli.archive;
 import io.balsa.raft.cli.common.CommandFailure;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a downloaded backup into the newest generation, if it continues the archive. */
@@ -16,7 +17,8 @@ record Succession(Archive archive, int segmentBytes) {
     void publish(Generation draft, @Nullable GenerationLog previous) throws IOException, CommandFailure {
         Backup.Head base = draft.backup().head();
         long index = base.info().index();
-        long intactIndex = previous == null ? checkAgainstAll(base) : checkAgainst(previous, base);
+        long intactIndex =
+                previous == null ? checkAgainstAll(base) : checkAgainst(previous, base, draft.lastChecksum());
         if (intactIndex < index) {
             draft.recordGap(intactIndex + 1, index);
         }
@@ -28,14 +30,17 @@ record Succession(Archive archive, int segmentBytes) {
             log.sync();
         }
         draft.publish();
+        if (previous != null) {
+            previous.generation.recordSuccessor();
+        }
     }
 
     /** Returns the index up to which the archive has every entry. */
-    private static long checkAgainst(GenerationLog previous, Backup.Head base) throws CommandFailure {
+    private long checkAgainst(GenerationLog previous, Backup.Head base, OptionalInt checksum) throws CommandFailure {
         requireHistory(previous.base.historyId(), base.historyId());
         long end = previous.last().index();
-        if (base.info().index() <= end && !previous.has(base.info().last())) {
-            throw rolledBack(end);
+        if (base.info().index() <= end && !previous.has(base.info().last(), checksum)) {
+            throw archive.refuseRollback(end);
         }
         return end;
     }
@@ -57,7 +62,7 @@ record Succession(Archive archive, int segmentBytes) {
             backedUp = head.info().index();
         }
         if (base.info().index() < Math.max(marked, backedUp)) {
-            throw rolledBack(Math.max(marked, backedUp));
+            throw archive.refuseRollback(Math.max(marked, backedUp));
         }
         return backedUp;
     }
@@ -67,10 +72,5 @@ record Succession(Archive archive, int segmentBytes) {
             throw new CommandFailure("the cluster has the history " + served + ", and the archive " + archived
                     + "; check --cluster. After a restore or a forced membership, keep this archive and begin another");
         }
-    }
-
-    static CommandFailure rolledBack(long index) {
-        return new CommandFailure("the cluster has lost committed entries that the archive holds, up to " + index
-                + "; keep this archive, which may be their last copy, and run 'doctor'");
     }
 }

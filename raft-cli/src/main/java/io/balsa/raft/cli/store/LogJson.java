@@ -107,7 +107,7 @@ final class LogJson {
         json.put("bytes", entry.data().length);
         json.put(DATA_FIELD, "");
         LogText.elapsedMillis(entry).ifPresent(millis -> json.put("elapsedMillis", millis));
-        switch (LogText.verdictIn(entry).orElse(null)) {
+        switch (VerdictEntry.in(entry).orElse(null)) {
             case VerdictEntry.Verdict verdict -> json.put("verdict", verdict.failed());
             case VerdictEntry.Resignation resignation -> json.put("resignation", resignation);
             case null -> {}

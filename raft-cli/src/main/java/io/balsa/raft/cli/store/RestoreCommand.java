@@ -6,6 +6,7 @@ import io.balsa.raft.cli.backup.ClusterRestore;
 import io.balsa.raft.cli.backup.ClusterRestore.Tolerance;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.replay.Replay;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.storage.StorageException;
@@ -13,9 +14,13 @@ import io.balsa.raft.storage.file.OfflineStore.LaterEntries;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -66,13 +71,22 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
     private @Nullable OffsetDateTime toTime;
 
     static final class ZonedTime implements ITypeConverter<OffsetDateTime> {
+        private static final DateTimeFormatter FORMS = new DateTimeFormatterBuilder()
+                .parseCaseInsensitive()
+                .append(DateTimeFormatter.ISO_LOCAL_DATE)
+                .appendPattern("['T'][ ]")
+                .append(DateTimeFormatter.ISO_LOCAL_TIME)
+                .appendPattern("[ ][XXX][X]")
+                .toFormatter(Locale.ROOT)
+                .withResolverStyle(ResolverStyle.STRICT);
+
         @Override
         public OffsetDateTime convert(String text) {
             try {
-                return OffsetDateTime.parse(text);
+                return OffsetDateTime.parse(text, FORMS);
             } catch (DateTimeParseException e) {
                 throw new TypeConversionException(
-                        "write a date, a time and a zone, such as 2027-01-05T10:15:00Z or 2027-01-05T11:15:00+01:00");
+                        "write a date, a time and a zone, such as 2027-01-05T10:15:00Z or '2027-01-05 11:15:00+0100'");
             }
         }
     }
@@ -85,7 +99,7 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
         } else if (RecoveryPoint.isArchive(file)) {
             replay(self, RecoveryPoint.in(file, toIndex, toTime == null ? null : toTime.toInstant()));
         } else if (survivor != null) {
-            replay(self, new RecoveryPoint(file, List.of(), toIndex, List.of()));
+            replay(self, RecoveryPoint.ofBackup(file, toIndex));
         } else if (toIndex != null) {
             throw new CommandFailure(ExitCode.USAGE, "--to-index needs --replay or an archive");
         } else if (allGroups) {
@@ -126,7 +140,7 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
             throw new CommandFailure(
                     ExitCode.USAGE, "the replay reads " + survivor + "; restore into another directory");
         }
-        try (Replay replay = new Replay(file, point.index())) {
+        try (Replay replay = new Replay(file, point.lastChecksum(), point.index())) {
             replay.continueWithArchive(point.logs(), point.notes());
             if (survivor != null && !point.logs().isEmpty() && replay.hasReachedTarget()) {
                 replay.lookBeyond(survivor);
@@ -134,6 +148,7 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
                 replay.continueWith(survivor);
             }
             replay.requireTarget();
+            point.requireComplete(replay.lastIndex());
             ExportedSnapshot backup = restoreNode(self, replay);
             List<String> lines = new ArrayList<>(replay.summary());
             lines.addAll(ClusterRestore.advice(false));

@@ -135,7 +135,7 @@ class ArchiveCommandTest {
         assertThat(restoredCount("--to-index", good - 1)).isEqualTo(19);
         assertThat(restoredCount()).isEqualTo(25);
         assertThat(restoredCount("--replay", directory.resolve("data"))).isEqualTo(28);
-        assertRefused("no mark before that", "--to-time", before.minusSeconds(3600));
+        assertRefused("the earliest time that it can restore is 2", "--to-time", before.minusSeconds(3600));
         assertRefused("was not following", "--to-time", before.plusSeconds(3600));
         assertRefused("a time and a zone", "--to-time", "2027-01-05T10:15:00");
         assertRefused("no intact backup at or before index 0", "--to-index", 0);
@@ -196,6 +196,10 @@ class ArchiveCommandTest {
                         .exitedWith(2)
                         .err())
                 .contains("at most 1s");
+        assertThat(balsa("archive", archive, "--cluster", "127.0.0.1:1", "--keep", "1m")
+                        .exitedWith(2)
+                        .err())
+                .contains("--keep must be at least --base-every");
         assertThat(balsa("archive", "check", archive).exitedWith(1).err()).contains("never caught up");
         assertThat(balsa("archive", "check", directory).exitedWith(1).err()).contains("there is no archive");
         assertRefused("no intact backup");
@@ -205,7 +209,7 @@ class ArchiveCommandTest {
         serve(RaftEndpoint.builder(nodes.start(nodes.hostBuilder(2).stateMachines(group -> new Counter())))
                 .admin());
         assertThat(archiveAs("admin").exitedWith(1).err()).contains("is a multi-group host");
-        assertThat(Archive.reading(archive).disk().list()).containsExactly("archive.lock");
+        assertThat(Archive.reading(archive).disk().list()).containsExactlyInAnyOrder("archive.lock", "base-every");
 
         archive = directory.resolve("data");
         assertThat(archiveAs("admin").exitedWith(1).err()).contains("neither empty nor an archive");

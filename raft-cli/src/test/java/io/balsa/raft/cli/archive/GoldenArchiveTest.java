@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -26,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * An archive of a {@link Counter}, which every later release must read. Never rewrite its files. The command at index N counts to N − 2. The
- * first generation covers the indexes 4 to 8, and the second, after a gap, 12 to 14.
+ * Archives of a {@link Counter}, which every later release must read. Never rewrite their files. In the first layout, the command at index N
+ * counts to N − 2. Its first generation covers the indexes 4 to 8, and the second, after a gap, 12 to 14.
  */
 @Timeout(60)
 class GoldenArchiveTest {
@@ -38,8 +39,12 @@ class GoldenArchiveTest {
     private Path archive;
 
     @BeforeEach
-    void copy() throws IOException, URISyntaxException {
-        Path golden = Path.of(Objects.requireNonNull(GoldenArchiveTest.class.getResource("layout-1"))
+    void copyFirstLayout() throws IOException, URISyntaxException {
+        copy("layout-1", archive);
+    }
+
+    private static void copy(String layout, Path archive) throws IOException, URISyntaxException {
+        Path golden = Path.of(Objects.requireNonNull(GoldenArchiveTest.class.getResource(layout))
                 .toURI());
         for (Path file : Directories.filesBelow(golden)) {
             Path copy = archive.resolve(golden.relativize(file));
@@ -57,7 +62,7 @@ class GoldenArchiveTest {
         try (GenerationLog log = new GenerationLog(newest, newest.backup().verified(), 4096)) {
             assertThat(log.last()).isEqualTo(new LogPosition(14, 1));
         }
-        newest.marks().add(Instant.parse("2027-01-05T10:01:10Z"), 14);
+        newest.marks().add(new Marks.Mark(Instant.parse("2027-01-05T10:01:10Z"), 14, true));
 
         assertThat(Files.readAllLines(times)).containsExactly(golden.get(0), golden.get(1), golden.get(1));
     }
@@ -76,8 +81,36 @@ class GoldenArchiveTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--to-time=2027-01-05T10:00:05Z, 5", "--to-index=14, 12"})
+    @CsvSource({
+        "--to-time=2027-01-05T10:00:05Z, 5",
+        "--to-time=2027-01-05 12:00:05+0200, 5",
+        "--to-time=2027-01-05 11:00:05 +01:00, 5",
+        "--to-time=2027-01-05t05:00:05-05, 5",
+        "--to-index=14, 12",
+        "--json, 12"
+    })
     void itRestores(String target, long count, @TempDir Path data) {
+        assertRestores(archive, target, count, data);
+    }
+
+    /** In the second layout, the command at index N counts to N − 3. It has three generations, and its last mark trails. */
+    @Test
+    void theSecondLayoutKeepsItsMeaning(@TempDir Path second, @TempDir Path data)
+            throws IOException, URISyntaxException {
+        copy("layout-2", second);
+        Archive opened = new Archive(new NioDisk(second));
+        List<Generation> all = opened.generations();
+
+        assertThat(opened.interval()).contains(Duration.ofSeconds(4));
+        assertThat(all.get(1).hasSuccessor()).isTrue();
+        assertThat(all.get(2).lastChecksum()).hasValue(0x90ce6713);
+        assertThat(all.get(2).marks().last())
+                .contains(new Marks.Mark(Instant.parse("2027-01-05T10:00:12Z"), 37, false));
+        balsa("archive", "check", second, "--verify", "--max-age=876000h");
+        assertRestores(second, "--to-time=2027-01-05T10:00:07.5Z", 22, data);
+    }
+
+    private static void assertRestores(Path archive, String target, long count, Path data) {
         Counter counter = new Counter();
 
         balsa("restore", archive, target, "--data", data, "--id=1", "--address", PEER);

@@ -35,6 +35,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -115,6 +116,7 @@ class ArchiverTest {
         long servedUpTo = Long.MAX_VALUE;
         long compacted;
         long termOffset;
+        long contentOffset;
         int downloads;
         int operationsLeft = Integer.MAX_VALUE;
         Archiver archiver = newArchiver();
@@ -153,21 +155,29 @@ class ArchiverTest {
             run(4);
         }
 
+        private EntryRun entry(long index) {
+            return EntryRun.of(index, termOf(index), EntryKind.COMMAND, List.of(payload(index + contentOffset)));
+        }
+
         private long termOf(long index) {
             return index / 10 + termOffset;
         }
 
         @Override
-        public LogPage after(LogPosition position) {
+        public LogPage after(LogPosition position, OptionalInt checksum) {
             LogPage.Status status = LogPage.Status.FOLLOWS;
             List<EntryRun> runs = new ArrayList<>();
             if (position.index() == 0 || position.index() < compacted) {
                 status = LogPage.Status.GONE;
-            } else if (position.term() != termOf(position.index())) {
+            } else if (position.term() != termOf(position.index())
+                    || (position.index() < committed
+                            && checksum.stream()
+                                    .anyMatch(theirs ->
+                                            theirs != entry(position.index()).checksum()))) {
                 status = LogPage.Status.CONFLICT;
             } else {
                 for (long index = position.index() + 1; index <= Math.min(committed, servedUpTo); index++) {
-                    runs.add(EntryRun.of(index, termOf(index), EntryKind.COMMAND, List.of(payload(index))));
+                    runs.add(entry(index));
                 }
             }
             return new LogPage(status, seed.historyId, committed, runs);
@@ -234,7 +244,7 @@ class ArchiverTest {
         void assertComplete() throws IOException {
             archiver.close();
             assertThat(checkedEnd()).isEqualTo(committed);
-            assertThat(newest().marks().last()).contains(new Marks.Mark(now, committed));
+            assertThat(newest().marks().last()).contains(new Marks.Mark(now, committed, true));
         }
     }
 
@@ -249,6 +259,8 @@ class ArchiverTest {
                 world.nextGeneration();
                 world.now = world.now.plus(KEEP);
                 world.run(4);
+                world.now = world.now.plusSeconds(60); // until the next pruning
+                world.run(1);
                 assertThat(world.archive.generations())
                         .extracting(Generation::name)
                         .containsExactly("generation-000000002", "generation-000000003");
@@ -267,6 +279,9 @@ class ArchiverTest {
             world.assertComplete();
             assertThat(world.said).as("cut %d", cut).noneMatch(line -> line.contains("GAP"));
             assertThat(world.disk.list()).hasSameSizeAs(world.archive.generations());
+            for (Generation generation : world.archive.generations()) {
+                assertThat(generation.timeline(false)).as("cut %d", cut).allMatch(Optional::isPresent);
+            }
         }
     }
 
@@ -314,7 +329,7 @@ class ArchiverTest {
         world.run(4);
         assertThat(world.archive.generations()).hasSize(2);
 
-        world.archive.prune(right.minus(KEEP), world.said::add);
+        world.archive.prune(right.minus(KEEP), 1, world.said::add);
 
         assertThat(world.archive.generations()).hasSize(2);
     }
@@ -352,7 +367,7 @@ class ArchiverTest {
         world.run(4);
 
         assertThat(world.said).anyMatch(line -> line.startsWith("GAP: no server has the entries after 112"));
-        assertThat(world.newest().gap()).contains("the entries 113 to 503");
+        assertThat(world.newest().gap()).contains(new Generation.Gap(113, 503));
         world.assertComplete();
     }
 
@@ -392,7 +407,7 @@ class ArchiverTest {
         assertThat(world.said).anyMatch(line -> line.startsWith("GAP: generation-000000001 is corrupt"));
         assertThat(world.archive.generations()).hasSize(2);
         assertThat(world.newest().gap()).isPresent();
-        assertThat(world.newest().marks().last()).contains(new Marks.Mark(world.now, world.committed));
+        assertThat(world.newest().marks().last()).contains(new Marks.Mark(world.now, world.committed, true));
     }
 
     @ParameterizedTest
@@ -400,6 +415,7 @@ class ArchiverTest {
         "history, begin another, false",
         "index, lost committed, false",
         "term, lost committed, false",
+        "content, lost committed, false",
         "history, begin another, true",
         "index, lost committed, true"
     })
@@ -416,6 +432,7 @@ class ArchiverTest {
         switch (change) {
             case "history" -> world.seed = second;
             case "index" -> world.committed -= 10;
+            case "content" -> world.contentOffset = 1;
             default -> world.termOffset = 1;
         }
 
@@ -423,7 +440,81 @@ class ArchiverTest {
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContaining(refusal);
 
-        assertThat(world.disk.list()).containsExactlyInAnyOrder("generation-000000001", "generation-000000002");
+        assertThat(world.disk.list())
+                .filteredOn(name -> name.startsWith("generation"))
+                .containsExactlyInAnyOrder("generation-000000001", "generation-000000002");
+    }
+
+    @Test
+    void aRollbackIsRememberedUntilTheOperatorDeletesItsFile() throws Exception {
+        World world = new World();
+        world.run(4);
+        world.committed -= 10;
+        assertThatThrownBy(() -> world.run(1)).hasMessageContaining("lost committed");
+        world.disk.crash(SimulatedDisk.Crash.LOSE_ALL, new Draws(1));
+        world.committed += 20;
+        world.archiver = world.newArchiver();
+
+        assertThatThrownBy(() -> world.run(1))
+                .hasMessageContainingAll("lost committed", "delete the file 'rolled-back'");
+
+        world.disk.delete("rolled-back");
+        world.run(2);
+        world.assertComplete();
+    }
+
+    @Test
+    void aRollbackRightAfterTheBackupIsNoticed() throws Exception {
+        World world = new World();
+        world.committed = 105;
+        world.archiver.step();
+        world.archiver.step();
+        world.restart();
+        world.contentOffset = 1;
+
+        assertThatThrownBy(() -> world.run(1))
+                .hasMessageContaining("lost committed entries that the archive holds, up to 105");
+    }
+
+    @Test
+    void aClockThatIsAheadLeavesAsManyGenerationsAsTheRetentionNeeds() throws Exception {
+        World world = new World();
+        world.run(4);
+        world.nextGeneration();
+        world.nextGeneration();
+
+        world.archive.prune(world.now.plus(Duration.ofDays(30)), 3, world.said::add);
+        assertThat(world.archive.generations()).hasSize(3);
+        world.now = world.now.plus(Duration.ofDays(30));
+        world.run(1);
+
+        assertThat(world.archive.generations())
+                .extracting(Generation::name)
+                .containsExactly("generation-000000002", "generation-000000003");
+        assertThat(world.said)
+                .filteredOn(line -> line.contains("delete"))
+                .containsExactly("deleted generation-000000001, which is older than --keep");
+    }
+
+    @Test
+    void aTimeIncludesEveryEntryThatWasFetchedByThen() throws Exception {
+        World world = new World();
+        world.run(4);
+        Instant marked = world.now;
+        for (int poll = 1; poll <= 4; poll++) {
+            world.committed += 5;
+            world.servedUpTo = poll == 1 ? world.committed : 117 + poll; // it trails from the third poll on
+            world.now = marked.plusMillis(100L * poll);
+            world.archiver.step();
+        }
+        world.servedUpTo = Long.MAX_VALUE;
+        world.run(2);
+
+        List<Generation> all = world.archive.generations();
+        assertThat(RecoveryPoint.markAt(all, marked.plusMillis(99)).index()).isEqualTo(112);
+        assertThat(RecoveryPoint.markAt(all, marked.plusMillis(150)).index()).isEqualTo(117);
+        assertThat(RecoveryPoint.markAt(all, marked.plusMillis(450)))
+                .isEqualTo(new Marks.Mark(marked.plusMillis(400), 121, false));
     }
 
     @Test
@@ -438,7 +529,7 @@ class ArchiverTest {
         world.run(3);
 
         List<Generation> all = world.archive.generations();
-        assertThat(RecoveryPoint.markAt(all, left)).isEqualTo(new Marks.Mark(left, 112));
+        assertThat(RecoveryPoint.markAt(all, left)).isEqualTo(new Marks.Mark(left, 112, true));
         assertThat(RecoveryPoint.markAt(all, left.minusMillis(1)).index()).isEqualTo(109);
         assertThatThrownBy(() -> RecoveryPoint.markAt(all, world.now)).hasMessageContaining("was not following");
     }

@@ -1,4 +1,4 @@
-package io.balsa.raft.cli.store;
+package io.balsa.raft.cli.replay;
 
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.GroupState;

@@ -1,7 +1,8 @@
-package io.balsa.raft.cli.store;
+package io.balsa.raft.cli.replay;
 
 import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.state.VerdictEntry;
 import io.balsa.raft.runtime.state.VerdictEntry.Verdict;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogEntry;
@@ -54,7 +55,7 @@ final class ReplayedVerdicts {
             return;
         }
         for (LogEntry entry : run.entries()) {
-            if (LogText.verdictIn(entry).orElse(null) instanceof Verdict verdict) {
+            if (VerdictEntry.in(entry).orElse(null) instanceof Verdict verdict) {
                 verdict.failed().forEach((index, className) -> {
                     if (backupIndex < index && index <= target) {
                         failed.add(index);

@@ -1,4 +1,4 @@
-package io.balsa.raft.cli.store;
+package io.balsa.raft.cli.replay;
 
 import io.balsa.raft.ExportedSnapshot;
 import io.balsa.raft.cli.backup.GroupFile;
@@ -22,6 +22,7 @@ import io.balsa.raft.storage.file.OfflineStore;
 import io.balsa.raft.storage.file.StoreInspection;
 import io.balsa.raft.storage.file.StoreReport;
 import io.balsa.raft.storage.file.directory.SharedNames;
+import io.balsa.raft.storage.file.io.IoErrors;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,15 +33,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The entries that a restore adds to a backup (ADR 271). Every check is made before the restore writes anything. */
-final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
+public final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
 
-    static final String NO_HOSTS = "the log of a host cannot be replayed; restore its backup without --replay";
+    public static final String NO_HOSTS = "the log of a host cannot be replayed; restore its backup without --replay";
 
     /** A position in a log, with the levels and the history as of that entry. */
     record Point(LogPosition last, GroupState group) {
@@ -83,21 +85,26 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
     private final List<Part> parts = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final @Nullable Long target;
+    private final LogPosition backedUp;
+    private final OptionalInt backedUpChecksum;
     private final ReplayedSkips skips;
     private final ReplayedVerdicts verdicts;
     private Point end;
     private long committed;
     private long highestTerm;
+    private boolean isInArchive;
 
-    Replay(Path backup, @Nullable Long target) throws CommandFailure {
+    /** @param lastChecksum that of the backup's last entry, if it is known */
+    public Replay(Path backup, OptionalInt lastChecksum, @Nullable Long target) throws CommandFailure {
         this.target = target;
+        this.backedUpChecksum = lastChecksum;
         try {
             GroupFile.verify(backup, "");
             end = Point.ofBackup(backup);
         } catch (IOException e) {
-            throw new CommandFailure(
-                    "the snapshot in " + backup + " cannot be used: " + LogSnapshotCommand.reasonOf(e));
+            throw new CommandFailure("the snapshot in " + backup + " cannot be used: " + reasonOf(e));
         }
+        backedUp = end.last;
         skips = new ReplayedSkips(end);
         verdicts = new ReplayedVerdicts(end.last, target);
         committed = end.last.index();
@@ -107,8 +114,9 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
     }
 
     /** Adds the logs of an archive's generations, which hold only committed entries. */
-    void continueWithArchive(List<Path> logs, List<String> notes) throws CommandFailure {
+    public void continueWithArchive(List<Path> logs, List<String> notes) throws CommandFailure {
         warnings.addAll(notes);
+        isInArchive = true;
         int used = 0;
         while (used < logs.size() && !hasReachedTarget()) {
             continueWith(logs.get(used++));
@@ -118,23 +126,31 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
             try {
                 lookBeyond(later);
             } catch (CommandFailure | StorageException e) {
-                warnings.add(String.valueOf(e.getMessage()));
+                warnings.add("the verdicts and skips in " + later + " are unknown: " + reasonOf(e));
                 skips.onCorruptSource();
             }
         }
+        isInArchive = false;
     }
 
-    boolean hasReachedTarget() {
+    public long lastIndex() {
+        return end.last.index();
+    }
+
+    public boolean hasReachedTarget() {
         return target != null && end.last.index() == target;
     }
 
     /** Learns the skips, the verdicts and the term from a later log of the same history. It need not join the entries. */
-    void lookBeyond(Path directory) throws CommandFailure {
+    public void lookBeyond(Path directory) throws CommandFailure {
         try (StoreInspection store = StoreInspection.of(directory)) {
             StoreReport report = store.overview(StoreInspection.Progress.NONE);
             Point known = newestSnapshot(directory, store, report);
             GroupState latest = known.advance(store, report.log().last().index()).group;
             requireSameHistory(directory, latest.history());
+            if (holds(store, report.log(), end.last)) {
+                requireSameEntries(directory, store, report.log());
+            }
             highestTerm = Math.max(highestTerm, report.log().last().term());
             skips.addFrom(latest);
             verdicts.addFrom(store, report.log());
@@ -142,12 +158,12 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
                 skips.onCorruptSource();
             }
         } catch (IOException e) {
-            throw new CommandFailure("cannot read " + directory + ": " + LogSnapshotCommand.reasonOf(e));
+            throw new CommandFailure("cannot read " + directory + ": " + reasonOf(e));
         }
     }
 
     /** Adds the entries of this directory that follow those found so far. */
-    void continueWith(Path directory) throws CommandFailure {
+    public void continueWith(Path directory) throws CommandFailure {
         try {
             if (Files.isDirectory(directory)
                     && new NioDisk(directory).list().stream().anyMatch(SharedNames::isStored)) {
@@ -156,8 +172,8 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
             StoreInspection store = StoreInspection.of(directory);
             opened.add(store);
             add(directory, store);
-        } catch (IOException e) {
-            throw new CommandFailure("cannot read " + directory + ": " + LogSnapshotCommand.reasonOf(e));
+        } catch (IOException | StorageException e) {
+            throw unusable("cannot read " + directory + ": " + reasonOf(e), "use another node's directory");
         }
     }
 
@@ -168,24 +184,36 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         long have = end.last.index();
         long last = log.last().index();
         if (!report.refusals().isEmpty() && (target == null || target > last)) {
-            throw new CommandFailure(report.refusals().get(0).getMessage() + "; use another node's directory"
-                    + (last > have ? ", or give --to-index " + last + " to accept the loss of any later entries" : ""));
+            String problem = "the store in " + directory + " is corrupt: "
+                    + reasonOf(report.refusals().getFirst());
+            throw isInArchive
+                    ? incompleteArchive(problem, Math.max(last, have))
+                    : new CommandFailure(problem + "; use another node's directory"
+                            + (last > have
+                                    ? ", or give --to-index " + last + " to accept the loss of any later entries"
+                                    : ""));
         }
         if (log.base().index() > have) {
-            throw new CommandFailure(
+            throw unusable(
                     "the entries " + (have + 1) + " to " + log.base().index() + " are missing: the log in " + directory
-                            + " begins after them; use a newer backup, an archive or another node's directory");
+                            + " begins after them",
+                    "use a newer backup, an archive or another node's directory");
         }
         if (last < have) {
-            throw new CommandFailure("the log in " + directory + " ends at " + last
-                    + ", and so adds nothing to the entries up to " + have + "; leave it out");
+            throw unusable(
+                    "the log in " + directory + " ends at " + last + ", and so adds nothing to the entries up to "
+                            + have,
+                    "leave it out");
         }
         Point known = newestSnapshot(directory, store, report);
         requireSameHistory(directory, known.advance(store, have).group.history());
         if (!holds(store, log, end.last)) {
-            throw new CommandFailure("the entry " + have + " in " + directory + " is not of term " + end.last.term()
-                    + ", so a later leader replaced that log; use another node's directory");
+            throw unusable(
+                    "the entry " + have + " in " + directory + " is not of term " + end.last.term()
+                            + ", so a later leader replaced that log",
+                    "use another node's directory");
         }
+        requireSameEntries(directory, store, log);
         committed =
                 Math.max(committed, Math.max(known.last.index(), holds(store, log, recorded) ? recorded.index() : 0));
         highestTerm = Math.max(
@@ -205,6 +233,53 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
             warnings.add(directory + " is in use, so it may have later entries");
         }
         requireReachesSnapshots(directory, store, report, have, to);
+    }
+
+    /** A cluster whose disks were rolled back repeats indexes and terms, so every entry that both sides have is compared. */
+    private void requireSameEntries(Path directory, StoreInspection store, StoreReport.Log log) throws CommandFailure {
+        long first = log.base().index() + 1;
+        long joint = backedUp.index();
+        boolean differs =
+                joint >= first && backedUpChecksum.stream().anyMatch(ours -> ours != checksum(store, joint, joint));
+        for (Part part : parts) {
+            long from = Math.max(first, part.from);
+            differs |= from <= part.to && checksum(part.store, from, part.to) != checksum(store, from, part.to);
+        }
+        if (differs) {
+            throw unusable(
+                    directory
+                            + " has other entries at the same indexes and terms, so the cluster's disks were rolled back in between",
+                    "leave it out, or force its membership to keep its own entries");
+        }
+    }
+
+    /** For one entry, this is the checksum of its run. */
+    private static int checksum(StoreInspection store, long from, long to) {
+        int[] sum = {0};
+        store.entries(
+                from, to, entry -> sum[0] = 31 * sum[0] + EntryRun.of(entry).checksum());
+        return sum[0];
+    }
+
+    private CommandFailure unusable(String problem, String remedyForNode) {
+        return isInArchive
+                ? incompleteArchive(problem, lastIndex())
+                : new CommandFailure(problem + "; " + remedyForNode);
+    }
+
+    /** The refusal of an archive whose entries are usable up to this index. */
+    public static CommandFailure incompleteArchive(String problem, long intactIndex) {
+        return new CommandFailure(problem + "; use another copy of the archive, or restore with --to-index "
+                + intactIndex + " to accept the loss of any later entries");
+    }
+
+    /** What is wrong, without a store's remedy, which is meant for a running node. */
+    public static String reasonOf(Exception failure) {
+        return switch (failure) {
+            case CorruptionException corruption -> corruption.finding();
+            case IOException unreadable -> IoErrors.reasonOf(unreadable);
+            default -> String.valueOf(failure.getMessage());
+        };
     }
 
     /** A crash while the node installed a snapshot leaves its old log, whose end may have been replaced. */
@@ -231,7 +306,7 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
     }
 
     /** The newest intact snapshot that the log continues. */
-    private static Point newestSnapshot(Path directory, StoreInspection store, StoreReport report)
+    private Point newestSnapshot(Path directory, StoreInspection store, StoreReport report)
             throws IOException, CommandFailure {
         for (StoreReport.Snapshot snapshot : report.snapshots()) {
             if (snapshot.info().isPresent() && holds(store, report.log(), snapshot.last())) {
@@ -245,8 +320,9 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
             }
         }
         if (report.log().base().index() > 0) {
-            throw new CommandFailure("no intact snapshot in " + directory + " shows which history its log belongs to;"
-                    + " use another node's directory");
+            throw unusable(
+                    "no intact snapshot in " + directory + " shows which history its log belongs to",
+                    "use another node's directory");
         }
         return new Point(LogPosition.ZERO, GroupState.BASELINE);
     }
@@ -267,7 +343,7 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         }
     }
 
-    void requireTarget() throws CommandFailure {
+    public void requireTarget() throws CommandFailure {
         if (target != null && end.last.index() < target) {
             throw new CommandFailure("the entries end at " + end.last.index() + ", before " + target);
         }
@@ -297,7 +373,7 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
                 new LogPosition(forced.index() + 1, forced.term()), EntryKind.SESSION, new Verdict(failed).encode()));
     }
 
-    List<String> summary() {
+    public List<String> summary() {
         List<String> lines = new ArrayList<>();
         parts.forEach(part -> lines.add("it applies the entries " + part.from + " to " + part.to + " from "
                 + part.directory + " when it starts"));
@@ -320,7 +396,7 @@ final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
                 .toList();
     }
 
-    Map<String, Object> json() {
+    public Map<String, Object> json() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("lastIndex", end.last.index());
         json.put("committedIndex", Math.min(committed, end.last.index()));
