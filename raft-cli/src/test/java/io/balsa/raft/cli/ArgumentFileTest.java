@@ -8,6 +8,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,18 @@ final class ArgumentFileTest {
 
         assertThat(BalsaMain.commandLine().parseArgs("@" + file).expandedArgs())
                 .containsExactly("status", "--cluster", "a:1");
+    }
+
+    @Test
+    void aFileMayBeginWithAnotherButNotWithADirectory() throws IOException {
+        Path inner = Files.writeString(directory.resolve("inner"), "\uFEFFstatus --cluster a:1");
+        Path outer = Files.writeString(directory.resolve("outer"), "\uFEFF@" + inner);
+
+        assertThat(BalsaMain.commandLine().parseArgs("@" + outer).expandedArgs())
+                .containsExactly("status", "--cluster", "a:1");
+        assertThatThrownBy(() -> BalsaMain.commandLine().parseArgs("@" + directory))
+                .isInstanceOf(ParameterException.class)
+                .hasMessageContaining("a directory is not");
     }
 
     @ParameterizedTest

@@ -192,7 +192,8 @@ final class Archiver implements AutoCloseable {
                     + base.info().index());
             pending.draft.gap().ifPresent(gap -> report.accept("GAP: only that backup is known to cover " + gap));
         } catch (CompletionException e) {
-            report.accept("the archive cannot take a backup: " + e.getMessage());
+            report.accept("the archive cannot take a backup: " + e.getMessage()
+                    + "; if its own disk is full, add space or lower --keep");
         } finally {
             if (mustOpen) {
                 close();

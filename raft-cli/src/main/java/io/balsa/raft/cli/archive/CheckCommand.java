@@ -89,8 +89,10 @@ final class CheckCommand extends Subcommand {
     }
 
     private void list(Generation generation, boolean isNewest) throws IOException, CommandFailure {
-        List<Optional<Marks.Mark>> timeline = generation.timeline(isNewest);
-        List<Marks.Mark> marks = timeline.stream().flatMap(Optional::stream).toList();
+        List<Optional<Marks.Mark>> timeline = verify ? generation.timeline(isNewest) : List.of();
+        List<Marks.Mark> marks = verify
+                ? timeline.stream().flatMap(Optional::stream).toList()
+                : generation.marks().outline();
         Optional<Generation.Gap> gap = generation.gap();
         if (gap.isPresent()) {
             out().println("GAP: only the next backup is known to cover " + gap.get());

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -75,6 +76,31 @@ record Marks(Disk disk, String file) {
         } catch (NoSuchFileException e) {
             return List.of(Optional.empty());
         }
+    }
+
+    /** Enough of the intact marks to show the first, the last, and each period in which the archive was not complete. It reads few lines. */
+    List<Mark> outline() throws IOException {
+        List<Mark> marks = new ArrayList<>();
+        try (DiskFile in = disk.open(file)) {
+            long last = in.size() / LINE_BYTES - 1;
+            long stride = 1;
+            for (long at = 0; at <= last; ) {
+                Optional<Mark> mark = read(in, at);
+                mark.ifPresent(marks::add);
+                stride = Math.clamp(last - at, 1, 2 * stride);
+                while (stride > 1 && !isCovered(mark, read(in, at + stride))) {
+                    stride /= 2;
+                }
+                at += stride;
+            }
+        }
+        return marks;
+    }
+
+    private static boolean isCovered(Optional<Mark> from, Optional<Mark> to) {
+        return from.filter(Mark::isComplete).isPresent()
+                && to.filter(Mark::isComplete).isPresent()
+                && Duration.between(from.get().time, to.get().time).abs().compareTo(TOLERANCE) <= 0;
     }
 
     long count() throws IOException {

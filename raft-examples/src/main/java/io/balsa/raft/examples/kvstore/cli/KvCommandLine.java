@@ -92,7 +92,9 @@ public final class KvCommandLine extends CommandLine {
         return new CommandLine(CommandSpec.create())
                 .setUnmatchedArgumentsAllowed(true).parseArgs(argument).expandedArgs().stream()
                         .filter(word -> !word.equals("\uFEFF"))
-                        .map(word -> word.replaceFirst("^\uFEFF", ""))
+                        .flatMap(word -> word.startsWith("\uFEFF@")
+                                ? wordsOf(word.substring(1)).stream()
+                                : Stream.of(word.replaceFirst("^\uFEFF", "")))
                         .toList();
     }
 

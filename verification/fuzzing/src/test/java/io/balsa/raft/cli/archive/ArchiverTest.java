@@ -497,6 +497,23 @@ class ArchiverTest {
     }
 
     @Test
+    void theOutlineOfTheMarksShowsAnAbsenceAndSkipsMostOthers() throws Exception {
+        World world = new World();
+        world.run(200);
+        Instant left = world.now;
+        world.now = left.plusSeconds(6);
+        world.run(200);
+
+        Marks marks = world.newest().marks();
+        assertThat(marks.outline())
+                .hasSizeLessThan(150)
+                .startsWith(marks.first().orElseThrow())
+                .endsWith(marks.last().orElseThrow())
+                .extracting(Marks.Mark::time)
+                .containsSequence(left, left.plusSeconds(7));
+    }
+
+    @Test
     void aTimeIncludesEveryEntryThatWasFetchedByThen() throws Exception {
         World world = new World();
         world.run(4);
