@@ -133,10 +133,7 @@ record Archive(Disk disk) {
 
     /** Creates the next generation, which stays invisible until it is published. */
     Generation draft() throws IOException {
-        int newest = directories().stream()
-                .mapToInt(generation -> Integer.parseInt(generation.name().replaceAll("\\D", "")))
-                .max()
-                .orElse(0);
+        int newest = directories().stream().mapToInt(Generation::number).max().orElse(0);
         String name = String.format(Locale.ROOT, "generation-%09d", newest + 1);
         Generation draft = new Generation(name, disk.directory(name));
         draft.create();

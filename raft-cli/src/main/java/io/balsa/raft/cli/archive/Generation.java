@@ -59,6 +59,10 @@ record Generation(String name, Disk disk) {
         }
     }
 
+    int number() {
+        return Integer.parseInt(name.replaceAll("\\D", ""));
+    }
+
     Backup backup() {
         return new Backup(disk, BACKUP);
     }

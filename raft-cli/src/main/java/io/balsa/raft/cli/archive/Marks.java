@@ -135,8 +135,9 @@ record Marks(Disk disk, String file) {
     }
 
     private static Optional<Mark> parse(ByteBuffer bytes, int at) {
-        String line = new String(bytes.array(), at, LINE_BYTES, US_ASCII);
-        if (!line.equals(line(line.substring(0, TEXT_BYTES)))) {
+        String line = US_ASCII.decode(bytes.slice(at, Math.min(LINE_BYTES, bytes.limit() - at)))
+                .toString();
+        if (line.length() < LINE_BYTES || !line.equals(line(line.substring(0, TEXT_BYTES)))) {
             return Optional.empty();
         }
         String index = line.substring(TIME_BYTES + 1, TEXT_BYTES);

@@ -132,7 +132,10 @@ public record RecoveryPoint(
         Marks.Mark before = null;
         boolean wasFollowing = false; // shortly before the time
         boolean hasLostMarks = false; // since the last one before the time
+        int previous = all.isEmpty() ? 0 : all.getFirst().number();
         for (Generation generation : all) {
+            hasLostMarks |= generation.number() > previous + 1; // a generation may be missing
+            previous = generation.number();
             for (Optional<Marks.Mark> line : generation.timeline(generation.equals(all.getLast()))) {
                 if (line.isEmpty()) {
                     hasLostMarks = true;

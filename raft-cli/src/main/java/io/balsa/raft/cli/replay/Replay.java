@@ -183,28 +183,7 @@ public final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
         StoreReport.Log log = report.log();
         long have = end.last.index();
         long last = log.last().index();
-        if (!report.refusals().isEmpty() && (target == null || target > last)) {
-            String problem = "the store in " + directory + " is corrupt: "
-                    + reasonOf(report.refusals().getFirst());
-            throw isInArchive
-                    ? incompleteArchive(problem, Math.max(last, have))
-                    : new CommandFailure(problem + "; use another node's directory"
-                            + (last > have
-                                    ? ", or give --to-index " + last + " to accept the loss of any later entries"
-                                    : ""));
-        }
-        if (log.base().index() > have) {
-            throw unusable(
-                    "the entries " + (have + 1) + " to " + log.base().index() + " are missing: the log in " + directory
-                            + " begins after them",
-                    "use a newer backup, an archive or another node's directory");
-        }
-        if (last < have) {
-            throw unusable(
-                    "the log in " + directory + " ends at " + last + ", and so adds nothing to the entries up to "
-                            + have,
-                    "leave it out");
-        }
+        requireContinuation(directory, report);
         Point known = newestSnapshot(directory, store, report);
         requireSameHistory(directory, known.advance(store, have).group.history());
         if (!holds(store, log, end.last)) {
@@ -233,6 +212,35 @@ public final class Replay implements OfflineStore.LaterEntries, AutoCloseable {
             warnings.add(directory + " is in use, so it may have later entries");
         }
         requireReachesSnapshots(directory, store, report, have, to);
+    }
+
+    /** The log must be intact as far as it is needed, and reach across the last entry so far. */
+    private void requireContinuation(Path directory, StoreReport report) throws CommandFailure {
+        StoreReport.Log log = report.log();
+        long have = end.last.index();
+        long last = log.last().index();
+        if (!report.refusals().isEmpty() && (target == null || target > last)) {
+            String problem = "the store in " + directory + " is corrupt: "
+                    + reasonOf(report.refusals().getFirst());
+            throw isInArchive
+                    ? incompleteArchive(problem, Math.max(last, have))
+                    : new CommandFailure(problem + "; use another node's directory"
+                            + (last > have
+                                    ? ", or give --to-index " + last + " to accept the loss of any later entries"
+                                    : ""));
+        }
+        if (log.base().index() > have) {
+            throw unusable(
+                    "the entries " + (have + 1) + " to " + log.base().index() + " are missing: the log in " + directory
+                            + " begins after them",
+                    "use a newer backup, an archive or another node's directory");
+        }
+        if (last < have) {
+            throw unusable(
+                    "the log in " + directory + " ends at " + last + ", and so adds nothing to the entries up to "
+                            + have,
+                    "leave it out");
+        }
     }
 
     /** A cluster whose disks were rolled back repeats indexes and terms, so every entry that both sides have is compared. */

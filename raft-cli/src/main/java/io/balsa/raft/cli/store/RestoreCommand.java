@@ -76,7 +76,9 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
                 .append(DateTimeFormatter.ISO_LOCAL_DATE)
                 .appendPattern("['T'][ ]")
                 .append(DateTimeFormatter.ISO_LOCAL_TIME)
-                .appendPattern("[ ][XXX][X]")
+                .appendPattern("[ ]")
+                .parseLenient() // with or without minutes and a colon
+                .appendOffset("+HH", "Z")
                 .toFormatter(Locale.ROOT)
                 .withResolverStyle(ResolverStyle.STRICT);
 

@@ -219,6 +219,8 @@ class DamagedArchiveTest {
         Path middle = archive.resolve("generation-000000002");
         Files.move(middle, directory.resolve("aside"));
         assertThat(check("--verify").exitedWith(1).err()).contains("before generation-000000003 are missing");
+        assertThat(restore("--to-time", "2027-01-05T10:00:07.5Z").exitedWith(1).err())
+                .contains("has lost marks");
         Files.move(directory.resolve("aside"), middle);
 
         Directories.delete(archive.resolve("generation-000000003"));
