@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.fixtures.CapturedLog;
+import io.balsa.raft.transport.Lane;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +59,10 @@ class CertificateRenewalTest {
         Server.connect(one, two);
         awaitDelivery(one, two, 1);
         awaitDelivery(two, one, 1);
+        // The control streams open after the main ones. One that is still dialling would present the next certificate.
+        one.send(two.id, Frames.numbered(Lane.URGENT, 99));
+        two.send(one.id, Frames.numbered(Lane.URGENT, 99));
+        await().until(() -> one.hasReceived(99) && two.hasReceived(99));
     }
 
     @AfterEach
