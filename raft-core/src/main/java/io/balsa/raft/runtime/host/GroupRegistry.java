@@ -458,7 +458,9 @@ final class GroupRegistry extends AbstractAgent {
         try {
             Thread.interrupted(); // a callback's interrupt would close shared files
             request.action.run();
-            if (refusal != null) {
+            NodeStoppedException stopped = refusal;
+            if (stopped != null) {
+                refuse(stopped); // the action may have begun a stop that the first refusal did not see
                 running(request.group).ifPresent(late -> stop(late, Optional.empty()));
             }
         } catch (Throwable e) {
