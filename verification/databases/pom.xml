@@ -30,6 +30,11 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
+      <artifactId>raft-jackson</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
       <artifactId>raft-rocksdb</artifactId>
       <scope>test</scope>
     </dependency>

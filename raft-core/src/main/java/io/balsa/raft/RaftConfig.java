@@ -272,6 +272,14 @@ public final class RaftConfig {
     }
 
     /**
+     * Whether queries may run on a {@linkplain QueryHandler#captureView view} although a wrapper or a proxy surrounds the state machine. Such
+     * a query skips the wrapper's {@code query}, so set this only if the wrapper's view checks the same. Default false.
+     */
+    public boolean viewsBehindWrappers() {
+        return set.viewsBehindWrappers;
+    }
+
+    /**
      * The number of entries between {@link Divergence} checks. Must be the same on all servers, because only common
      * multiples are compared. Each entry of the interval costs up to 150 bytes of memory and 16 per snapshot; each
      * command and result is hashed once. Default 1024, range 0 to 65536; 0 disables it.
@@ -478,6 +486,12 @@ public final class RaftConfig {
         /** Sets {@link RaftConfig#forwardProposals}. */
         public Builder forwardProposals(boolean forwardProposals) {
             set.forwardProposals = forwardProposals;
+            return this;
+        }
+
+        /** Sets {@link RaftConfig#viewsBehindWrappers}. */
+        public Builder viewsBehindWrappers(boolean viewsBehindWrappers) {
+            set.viewsBehindWrappers = viewsBehindWrappers;
             return this;
         }
 

@@ -129,7 +129,12 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         /** The state is being rebuilt from a snapshot and the log, because a failed command may have changed it. The node stays ready unless that takes long. */
         REBUILDING,
         /** The {@link TimedStateMachine} has thrown while it ran its timers, so timers and log time have stopped. The node stays ready. */
-        TIMERS_STOPPED
+        TIMERS_STOPPED,
+        /**
+         * The state machine keeps state in a field, has a deadline that stays due, or is wrapped so that its deadline never passes. The
+         * sentence says which. The node stays ready.
+         */
+        STATE_MACHINE_BUG
     }
 
     /**

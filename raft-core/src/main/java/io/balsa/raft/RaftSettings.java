@@ -67,6 +67,7 @@ final class RaftSettings implements Cloneable {
     boolean transferWhenSlow = true;
     boolean transferToPreferred;
     boolean forwardProposals;
+    boolean viewsBehindWrappers;
     int divergenceInterval = 1024;
     int resultsVersion;
 
@@ -226,6 +227,7 @@ final class RaftSettings implements Cloneable {
         values.put("transferWhenSlow", transferWhenSlow);
         values.put("transferToPreferred", transferToPreferred);
         values.put("forwardProposals", forwardProposals);
+        values.put("viewsBehindWrappers", viewsBehindWrappers);
         values.put("divergenceInterval", divergenceInterval);
         values.put("resultsVersion", resultsVersion);
         Map<String, String> texts = new LinkedHashMap<>();

@@ -37,7 +37,7 @@ class RaftConfigTest {
                                 + " trailingEntries=unset, chunkBytes=1048576, bytesPerSecond=67108864, compress=false, minLogPercent=unset],"
                                 + " leaseReads=false, maxClockDrift=0.1, maxSyncDelay=PT5S, silenceThreshold=PT5S,"
                                 + " catchUpTimeout=PT5M, transferOnClose=false, transferWhenSlow=true,"
-                                + " transferToPreferred=false, forwardProposals=false,"
+                                + " transferToPreferred=false, forwardProposals=false, viewsBehindWrappers=false,"
                                 + " divergenceInterval=1024, resultsVersion=0]");
     }
 
@@ -275,6 +275,7 @@ class RaftConfigTest {
                 .transferWhenSlow(false)
                 .transferToPreferred(true)
                 .forwardProposals(true)
+                .viewsBehindWrappers(true)
                 .divergenceInterval(4004)
                 .resultsVersion(4005)
                 .build();
@@ -291,7 +292,7 @@ class RaftConfigTest {
                         + " chunkBytes=3004, bytesPerSecond=3005, compress=true, minLogPercent=unset], leaseReads=false,"
                         + " maxClockDrift=0.2, maxSyncDelay=PT4.001S, silenceThreshold=PT4.002S,"
                         + " catchUpTimeout=PT4.003S, transferOnClose=true, transferWhenSlow=false,"
-                        + " transferToPreferred=true, forwardProposals=true,"
+                        + " transferToPreferred=true, forwardProposals=true, viewsBehindWrappers=true,"
                         + " divergenceInterval=4004, resultsVersion=4005]");
         assertThat(RaftConfig.builder().leaseReads(true).build().leaseReads()).isTrue();
     }

@@ -73,6 +73,11 @@ record Bootstrap(StoredState state, StoreOrigin origin) {
         }
     }
 
+    /** Whether the node has no data, and joins no cluster. */
+    boolean beginsCluster(NodeParts parts) {
+        return isEmpty(state) && parts.initialMembership().contains(parts.self());
+    }
+
     private static boolean isEmpty(StoredState stored) {
         return stored.promised().equals(LogPosition.ZERO) && stored.last().index() == 0;
     }

@@ -15,6 +15,7 @@ import java.util.Map;
 final class IndexBuilder<K extends Comparable<? super K>> {
 
     private static final int STEPS_PER_REPORT = 1 << 14;
+    private static final int MAX_COMPARED_WORDS = 32;
 
     // A key's place in the array begins with these, and its bytes follow.
     private static final int OWNER = 0;
@@ -93,11 +94,19 @@ final class IndexBuilder<K extends Comparable<? super K>> {
         }
     }
 
+    /** False for long keys with many words left, because comparing them after each split would take quadratic time. */
     private boolean hasEqualKeys(long[] order, Run run) {
         int first = (int) order[run.from];
+        int skipped = HEADER + run.equalWords;
+        if (run.to - run.from > 1 && endOf(first) - first - skipped > MAX_COMPARED_WORDS) {
+            return false;
+        }
         for (int at = run.from + 1; at < run.to; at++) {
             int other = (int) order[at];
-            if (!Arrays.equals(words, first + LENGTH, endOf(first), words, other + LENGTH, endOf(other))) {
+            if (words[first + LENGTH] != words[other + LENGTH]
+                    || (first + skipped < endOf(first)
+                            && !Arrays.equals(
+                                    words, first + skipped, endOf(first), words, other + skipped, endOf(other)))) {
                 return false;
             }
         }

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable key of one or more parts, for a {@link TableIndex} or a table. Keys sort part by part, and any two can be compared.
  *
- * <p>A part is a string, a whole number, a boolean, an enum, a {@code UUID}, an {@code Instant} or a byte array. An {@code int} equals the
+ * <p>A part is a string, a whole number, a boolean, an enum, a {@code UUID}, an {@code Instant}, a byte array or, from
+ * library level 8, a {@code LocalDate}. An {@code int} equals the
  * same {@code long}, and an enum is its name, so reordering its constants changes no key. A {@code UUID} sorts as its text does, and bytes
  * are unsigned. An {@code Optional} stands for its content, and a key for its parts. Null and an empty {@code Optional} are <em>absent</em>
  * parts, which sort last.

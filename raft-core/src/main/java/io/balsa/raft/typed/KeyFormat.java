@@ -1,10 +1,13 @@
 package io.balsa.raft.typed;
 
+import io.balsa.raft.call.Call;
+import io.balsa.raft.level.LibraryFeature;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyFormat {
 
+    private static final int DATE = 0x70; // then the days since 1970 with their sign flipped
     private static final int BOOLEAN = 0x80; // plus 1 if true
     private static final int NUMBER =
             0x90; // the lower half gives the sign and the length; then that many big-endian bytes
@@ -27,6 +31,10 @@ final class KeyFormat {
     private static final int ID = 0xc0;
     private static final int TIME = 0xd0; // then the seconds with their sign flipped, and the nanoseconds
     private static final int ABSENT = 0xe0;
+
+    /** In the order of the kinds. */
+    static final List<String> TYPE_NAMES =
+            List.of("LocalDate", "Boolean", "Long", "String", "byte[]", "UUID", "Instant");
 
     private static final int KIND_STEP = 0x10;
     private static final int SHORTEST_NEGATIVE = NUMBER + 7;
@@ -64,6 +72,11 @@ final class KeyFormat {
                 put(time.getEpochSecond() ^ Long.MIN_VALUE, Long.BYTES);
                 put(time.getNano(), Integer.BYTES);
             }
+            case LocalDate date
+            when allowsDates() -> {
+                put(DATE);
+                put(date.toEpochDay() ^ Long.MIN_VALUE, Long.BYTES);
+            }
             case byte[] array -> {
                 put(BYTES);
                 for (byte unit : array) {
@@ -78,9 +91,18 @@ final class KeyFormat {
             }
             default ->
                 throw new IllegalArgumentException("a key cannot have a part of " + part.getClass()
-                        + "; use a string, whole number, boolean, enum, UUID, Instant or byte array");
+                        + "; use a string, whole number, boolean, enum, UUID, Instant"
+                        + (allowsDates() ? ", LocalDate" : "") + " or byte array");
         }
         return this;
+    }
+
+    /** A command below that level must fail as in earlier releases, which could not read such a key either. */
+    static boolean allowsDates() {
+        Call call = Call.current();
+        return (!call.isEntry() && call.kind() != Call.Kind.VALIDATION)
+                || call.stateLevel() == Call.NO_LEVEL
+                || LibraryFeature.DATE_KEYS.isActiveAt(call.stateLevel());
     }
 
     private void addNumber(long number) {
@@ -156,9 +178,32 @@ final class KeyFormat {
             case BYTES -> readBytes(in);
             case ID -> new UUID(in.getLong(), in.getLong());
             case TIME -> Instant.ofEpochSecond(in.getLong() ^ Long.MIN_VALUE, in.getInt());
+            case DATE -> LocalDate.ofEpochDay(in.getLong() ^ Long.MIN_VALUE);
             case ABSENT -> null;
             default -> throw new IllegalArgumentException("the bytes are not a key");
         };
+    }
+
+    /** The types of the first eight parts: for each a byte with the bit of its {@link #TYPE_NAMES name}, or 0 if it is absent. */
+    static long types(byte[] key) {
+        long types = 0;
+        for (int position = 0, at = 0; position < Long.BYTES && at < key.length; position++) {
+            int first = key[at++] & 0xff;
+            int kind = kindOf(first);
+            types |= kind == ABSENT ? 0 : 1L << (Byte.SIZE * position + (kind - DATE) / KIND_STEP);
+            while ((kind == TEXT || kind == BYTES) && key[at] != TERMINATOR) {
+                at++;
+            }
+            at += switch (kind) {
+                case TEXT, BYTES -> 1;
+                case NUMBER -> first <= SHORTEST_NEGATIVE ? SHORTEST_NEGATIVE + 1 - first : first - SHORTEST_NEGATIVE;
+                case DATE -> Long.BYTES;
+                case ID -> 2 * Long.BYTES;
+                case TIME -> Long.BYTES + Integer.BYTES;
+                default -> 0;
+            };
+        }
+        return types;
     }
 
     private static int kindOf(int firstByte) {

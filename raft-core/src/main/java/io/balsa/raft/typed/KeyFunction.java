@@ -1,13 +1,12 @@
 package io.balsa.raft.typed;
 
 import io.balsa.raft.call.Call;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +17,8 @@ final class KeyFunction<K extends Comparable<? super K>, V> {
     private final String description;
     private final int number;
     private final BiFunction<? super K, ? super V, ? extends @Nullable Collection<? extends @Nullable Key>> function;
-    private final Map<Integer, Set<String>> typesInTests = new ConcurrentHashMap<>(0); // by the part's position
+    private final AtomicLong seenTypes = new AtomicLong(); // as KeyFormat.types gives them
+    private volatile boolean isTested;
     private volatile boolean hasLogged;
 
     KeyFunction(
@@ -66,6 +66,7 @@ final class KeyFunction<K extends Comparable<? super K>, V> {
             for (Key one : keys == null ? List.<Key>of() : keys) {
                 if (one != null) {
                     found.add(new RowKeys.Found(number, one));
+                    noteTypes(one);
                 }
             }
         } finally {
@@ -93,31 +94,31 @@ final class KeyFunction<K extends Comparable<? super K>, V> {
         }
     }
 
-    // --- in tests only, because the outcome depends on the rows that this replica has seen ---
+    // --- never in a node's command, because the outcome depends on the rows that this replica has seen ---
 
-    void noteTypes(Key key) {
-        List<@Nullable Object> parts = key.parts();
-        for (int position = 0; position < parts.size(); position++) {
-            Set<String> types = typesInTests.computeIfAbsent(position, _ -> ConcurrentHashMap.newKeySet());
-            Object part = parts.get(position);
-            if (part != null) {
-                types.add(part.getClass().getSimpleName());
-            }
+    private void noteTypes(Key key) {
+        long types = KeyFormat.types(key.bytes);
+        if ((seenTypes.get() & types) != types) {
+            seenTypes.accumulateAndGet(types, (seen, more) -> seen | more);
         }
     }
 
-    /** Throws if the keys so far have only other types at some position of these parts. */
+    void onTested() {
+        isTested = true;
+    }
+
+    /** In a query or a test, throws if the keys so far have only other types at some position of these parts. */
     void checkTypes(Key start) {
-        List<@Nullable Object> parts = typesInTests.isEmpty() ? List.of() : start.parts();
-        for (int position = 0; position < parts.size(); position++) {
-            Set<String> types = typesInTests.getOrDefault(position, Set.of());
-            Object part = parts.get(position);
-            if (part != null
-                    && !types.isEmpty()
-                    && !types.contains(part.getClass().getSimpleName())) {
+        long wanted = isTested || Call.current().kind() == Call.Kind.QUERY ? KeyFormat.types(start.bytes) : 0;
+        for (int position = 0; position < Long.BYTES && wanted != 0; position++, wanted >>>= Byte.SIZE) {
+            long seen = (seenTypes.get() >>> (Byte.SIZE * position)) & 0xff;
+            if ((wanted & 0xff) != 0 && seen != 0 && (wanted & seen) == 0) {
+                String names = BitSet.valueOf(new long[] {seen}).stream()
+                        .mapToObj(KeyFormat.TYPE_NAMES::get)
+                        .sorted()
+                        .collect(Collectors.joining(" or "));
                 throw new IllegalArgumentException(description + " cannot find " + RowCodec.shown(start)
-                        + ", because its keys have a " + String.join(" or ", new TreeSet<>(types)) + " at position "
-                        + position);
+                        + ", because its keys have a " + names + " at position " + position);
             }
         }
     }

@@ -11,7 +11,7 @@ interface KeyedRows<K extends Comparable<? super K>, V> {
 
     StateTable<K, V> table();
 
-    /** May throw in a test if no key starts with parts of these types. */
+    /** May throw in a query or a test if no key starts with parts of these types. */
     void checkTypes(Key start);
 
     boolean isEmpty(KeyRange<Key> range);

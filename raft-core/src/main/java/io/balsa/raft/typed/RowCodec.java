@@ -103,7 +103,11 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
 
     /** Commands refuse the fields that a restore ignores, so the row gets the bytes that this build would have stored (ADR 180). */
     private byte[] withoutIgnoredFields(K key, V value) {
-        byte[] row = unchecked(values.encode(value));
+        ValueLoss.Encoded encoded = ValueLoss.encode(ValueLoss.Purpose.ROW, values::encode, value);
+        if (encoded.loss() != null) {
+            Call.current().onLoss(encoded.loss());
+        }
+        byte[] row = unchecked(encoded.bytes());
         long ignored = Call.ignoredFields();
         check(key, row);
         if (Call.ignoredFields() != ignored) {

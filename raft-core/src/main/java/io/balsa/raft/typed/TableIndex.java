@@ -1,5 +1,7 @@
 package io.balsa.raft.typed;
 
+import io.balsa.raft.call.Call;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.table.KeyRange;
 import io.balsa.raft.table.KeyRange.Bound;
 import java.util.Iterator;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Only a part of the same type meets a bound, so an absent part meets none. A lookup in a declared index with a part of the wrong type
- * throws {@link IllegalArgumentException} in a test, and finds nothing on a node.
+ * throws {@link IllegalArgumentException} in a query or a test, and finds nothing in a node's command. An enum cannot be a bound.
  *
  * <p>Scans behave as those of a range do, and skip a row to which their command has given another key. Every read throws
  * {@link IllegalStateException} while the table has a row for which the index's function throws.
@@ -85,6 +87,12 @@ public final class TableIndex<K extends Comparable<? super K>, V> implements Ite
 
     private byte[] bound(Object part) {
         Key key = Key.of(Objects.requireNonNull(part, "part"));
+        Object content = part instanceof Optional<?> optional ? optional.orElse(null) : part;
+        if (content instanceof Enum
+                && (!Call.current().isEntry() || Call.current().isEntryWith(LibraryFeature.DATE_KEYS))) {
+            throw new IllegalArgumentException(
+                    "an enum cannot be a bound, because keys sort by its name; index a number instead");
+        }
         if (KeyFormat.isAbsent(key.bytes)) {
             throw new IllegalArgumentException("a bound cannot be empty; find absent parts with with(null)");
         }

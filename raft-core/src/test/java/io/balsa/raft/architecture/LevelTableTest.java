@@ -70,6 +70,10 @@ final class LevelTableTest {
             case SKIPPED_TOKENS -> "skip ahead";
             case LOGGED_SKIPS -> "logs a record of each";
             case VERDICTS -> "by a verdict";
+            case FAITHFUL_JSON -> "keep a declared order";
+            case COMPARED_SQL_AND_STATE -> "parameters of SQLite's writes";
+            case DATE_KEYS -> "LocalDate";
+            case SQL_REPREPARES -> "stays usable after an error";
         };
     }
 }

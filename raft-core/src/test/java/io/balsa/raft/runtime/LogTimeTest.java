@@ -190,6 +190,21 @@ final class LogTimeTest {
     }
 
     @Test
+    @Tag("long")
+    void idleEntriesAreAtMostAMinuteApart() {
+        start(SupportedLevels.DEFAULT);
+        pass(1_000);
+        long start = apply("3000000000");
+
+        for (int i = 0; i < 2_500; i++) {
+            server.advance(Duration.ofMillis(100));
+        }
+
+        assertThat(alarms.advances.stream().map(time -> time - start))
+                .endsWith(32_000L, 64_000L, 124_000L, 184_000L, 244_000L);
+    }
+
+    @Test
     void timePassesInTermsShorterThanASecond() {
         start(SupportedLevels.DEFAULT);
         apply("2000");

@@ -156,7 +156,17 @@ class TablesOnNodesTest {
     }
 
     private static StateMachine wrap(Machine machine) {
-        return command -> machine.apply(command).clone();
+        return new StateMachine() {
+            @Override
+            public byte[] apply(Command command) {
+                return machine.apply(command).clone();
+            }
+
+            @Override
+            public void levelChanged(int from, int to) {
+                machine.levelChanged(from, to);
+            }
+        };
     }
 
     private static void writeAndFail(Machine machine) {

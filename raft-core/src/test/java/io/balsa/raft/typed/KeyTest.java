@@ -8,6 +8,7 @@ import java.math.BigDecimal;
 import java.nio.CharBuffer;
 import java.time.DayOfWeek;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -29,6 +30,8 @@ class KeyTest {
     /** In ascending order. The bytes follow from docs/internals/storage-format.md, and snapshots hold them: never change one. */
     static List<Arguments> parts() {
         return List.of(
+                arguments(LocalDate.of(1969, 12, 31), "70 7fffffffffffffff"),
+                arguments(LocalDate.of(1970, 1, 2), "70 8000000000000001"),
                 arguments(false, "80"),
                 arguments(true, "81"),
                 arguments(Long.MIN_VALUE, "90 8000000000000000"),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.QueryHandler;
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateMachine;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,8 +49,7 @@ class WrappedViewsTest {
     }
 
     /**
-     * Appends its kind to each query. F forwards the view, M maps it, and C maps it and catches its exceptions. P passes queries on
-     * unchanged, and says so with a method reference.
+     * Appends its kind to each query. F forwards the view, M maps it, and P passes queries on unchanged.
      */
     private record Wrapper(char kind, StateMachine inner) implements StateMachine, QueryHandler {
 
@@ -65,14 +64,7 @@ class WrappedViewsTest {
         }
 
         private byte[] pass(QueryHandler next, byte[] query) {
-            try {
-                return next.query(kind == 'P' ? query : (new String(query, UTF_8) + kind).getBytes(UTF_8));
-            } catch (IllegalStateException e) {
-                if (kind == 'C') {
-                    return "caught".getBytes(UTF_8);
-                }
-                throw e;
-            }
+            return next.query(kind == 'P' ? query : (new String(query, UTF_8) + kind).getBytes(UTF_8));
         }
 
         @Override
@@ -93,13 +85,16 @@ class WrappedViewsTest {
     }
 
     /** Two answers before the first command, and two after it. */
-    private static List<String> answersOf(StateMachine machine) {
+    private static List<String> answersOf(StateMachine machine, boolean allowsWrappers) {
         try (LocalNetwork network = new LocalNetwork(1);
                 RaftNode node = RaftNode.builder()
                         .cluster("views")
                         .id(1)
                         .member(1, "a")
                         .stateMachine(machine)
+                        .config(RaftConfig.builder()
+                                .viewsBehindWrappers(allowsWrappers)
+                                .build())
                         .storage(new MemoryStorage())
                         .transport(network.transport())
                         .build()) {
@@ -118,93 +113,35 @@ class WrappedViewsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"F", "FF", "FM", "MF", "CF", "MFM", "PFP"})
-    void isNotUsedIfAnyWrapperForwardsIt(String kinds) {
+    @ValueSource(strings = {"F", "M", "P", "FM", "MFM"})
+    void isNotUsedByDefault(String kinds) {
         try (CapturedLog log = CapturedLog.ofWarnings()) {
-            assertThat(answersOf(wrapped(kinds))).containsOnly(kinds.replace("P", "") + " on the state");
-            assertThat(log.containing(WARNING)).hasSize(1);
+            assertThat(answersOf(wrapped(kinds), false)).containsOnly(kinds.replace("P", "") + " on the state");
+            assertThat(log.containing(WARNING)).singleElement().asString().contains("viewsBehindWrappers");
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "M", "P", "MPC"})
-    void isUsedIfEveryWrapperMakesItsOwn(String kinds) {
+    @ValueSource(strings = {"M", "P", "MPM"})
+    void isUsedIfTheConfigurationSaysSo(String kinds) {
         try (CapturedLog log = CapturedLog.ofWarnings()) {
-            assertThat(answersOf(wrapped(kinds))).containsOnly(kinds.replace("P", "") + " on a view");
+            assertThat(answersOf(wrapped(kinds), true)).containsOnly(kinds.replace("P", "") + " on a view");
             assertThat(log.containing(WARNING)).isEmpty();
         }
     }
 
-    /** Forwards every method, as the base class of an application's wrappers does. */
-    private static class Forwarding implements StateMachine, QueryHandler {
-        final StateMachine inner;
-
-        Forwarding(StateMachine inner) {
-            this.inner = inner;
-        }
-
-        @Override
-        public byte[] apply(Command command) {
-            return inner.apply(command);
-        }
-
-        @Override
-        public byte[] query(byte[] query) {
-            return ((QueryHandler) inner).query(query);
-        }
-
-        @Override
-        public Optional<QueryHandler> captureView() {
-            return ((QueryHandler) inner).captureView();
-        }
-    }
-
-    private static StateMachine mapping(StateMachine machine, UnaryOperator<QueryHandler> mapper) {
-        return new Forwarding(machine) {
-            @Override
-            public Optional<QueryHandler> captureView() {
-                return ((QueryHandler) inner).captureView().map(mapper);
-            }
-        };
-    }
-
     @Test
-    void isUsedIfTheWrapperRunsItOnAnotherThread() {
-        UnaryOperator<QueryHandler> moving = view ->
-                query -> CompletableFuture.supplyAsync(() -> view.query(query)).join();
-
-        assertThat(answersOf(mapping(wrapped(""), moving))).containsOnly(" on a view");
-        assertThat(answersOf(mapping(wrapped("M"), moving))).containsOnly("M on a view");
-        assertThat(answersOf(mapping(wrapped("F"), moving))).containsOnly("F on the state");
-    }
-
-    @Test
-    void isNotUsedIfOneWrapperAddsTwoHandlersAndAProxyNone() {
-        StateMachine twice = mapping(wrapped(""), view -> {
-            QueryHandler first = query -> view.query(query.clone());
-            return query -> first.query(query.clone());
-        });
+    void isNotUsedIfAProxyCapturesItOnAnotherThread() {
+        StateMachine inner = wrapped("");
         StateMachine proxy = (StateMachine) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {StateMachine.class, QueryHandler.class},
-                (_, method, arguments) -> method.invoke(twice, arguments));
+                (_, method, arguments) -> method.getName().equals("captureView")
+                        ? CompletableFuture.supplyAsync(((QueryHandler) inner)::captureView, Thread::startVirtualThread)
+                                .join()
+                        : method.invoke(inner, arguments));
 
-        assertThat(answersOf(twice)).containsOnly(" on a view");
-        assertThat(answersOf(proxy)).containsOnly(" on the state");
-    }
-
-    /** The stack is the same as if the outer wrapper had called {@code super.captureView()}. */
-    @Test
-    void isNotUsedIfAWrapperInheritsTheForwardingFromAnotherWrappersBaseClass() {
-        StateMachine guard = new Forwarding(wrapped("")) {
-            @Override
-            public byte[] query(byte[] query) {
-                return "forbidden".getBytes(UTF_8);
-            }
-        };
-
-        assertThat(answersOf(mapping(guard, view -> query -> view.query(query.clone()))))
-                .containsOnly("forbidden");
+        assertThat(answersOf(proxy, false)).containsOnly(" on the state");
     }
 
     @Test
@@ -216,6 +153,6 @@ class WrappedViewsTest {
             }
         };
 
-        assertThat(answersOf(overriding)).containsOnly(" on a view");
+        assertThat(answersOf(overriding, false)).containsOnly(" on a view");
     }
 }

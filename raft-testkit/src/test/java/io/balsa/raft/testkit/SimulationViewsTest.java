@@ -141,10 +141,13 @@ class SimulationViewsTest {
     }
 
     @Test
-    void usesTheViewsOfWrappersThatMakeTheirOwn() {
-        assertThat(failureOf(
-                        withClient(() -> wrapped("MM", new Rows(machine -> machine.last.get()), new AtomicLong()))))
+    void usesNoViewBehindAWrapper() {
+        assertThat(failureOf(withClient(() -> wrapped("", new Rows(machine -> machine.last.get()), new AtomicLong()))))
                 .contains("a concurrent query cannot read the declared state");
+
+        withClient(() -> wrapped("MM", new Rows(machine -> machine.last.get()), new AtomicLong()))
+                .run()
+                .assertPassed();
     }
 
     private static <M extends StateMachine> Simulation<M> simulation(Supplier<M> machines) {

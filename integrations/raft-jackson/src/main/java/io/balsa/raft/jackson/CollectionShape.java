@@ -44,7 +44,7 @@ final class CollectionShape extends Shape {
             return ArrayList::new;
         }
         if (type == HashSet.class) {
-            return HashSet::new;
+            return CommandSet::forDecoding;
         }
         if (type == LinkedHashSet.class) {
             return LinkedHashSet::new;

@@ -4,6 +4,7 @@ import io.balsa.raft.typed.Key;
 import java.io.StringWriter;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -75,6 +76,7 @@ final class CompositeKeys {
                 case Long number -> out.writeNumber(number.longValue());
                 case Boolean flag -> out.writeBoolean(flag);
                 case byte[] bytes -> writeNamed("base64", Base64.getEncoder().encodeToString(bytes), out);
+                case LocalDate date -> writeNamed("date", date.toString(), out);
                 default -> writeNamed(part instanceof UUID ? "uuid" : "instant", part.toString(), out);
             }
         }
@@ -110,6 +112,7 @@ final class CompositeKeys {
         Function<String, Object> parser = switch (String.valueOf(in.nextName())) {
             case "uuid" -> UUID::fromString;
             case "instant" -> Instant::parse;
+            case "date" -> allowsDates() ? LocalDate::parse : context.reportInputMismatch(Key.class, FORM);
             case "base64" -> Base64.getDecoder()::decode;
             default -> context.reportInputMismatch(Key.class, FORM);
         };
@@ -120,6 +123,16 @@ final class CompositeKeys {
             return parser.apply(text); // not the mapper's reader, which an application may have replaced
         } catch (IllegalArgumentException | DateTimeException e) {
             return context.reportInputMismatch(Key.class, FORM);
+        }
+    }
+
+    /** Below library level 8, a command must be refused in the words of earlier releases. */
+    private static boolean allowsDates() {
+        try {
+            var _ = Key.of(LocalDate.EPOCH);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
         }
     }
 

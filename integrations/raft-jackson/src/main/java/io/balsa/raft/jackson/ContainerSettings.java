@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -138,7 +139,7 @@ final class ContainerSettings {
     /** Empty for an implementation of its own, whose fields hold the elements. */
     private static List<Class<?>> subclassesOfJdkCollection(Object container) {
         List<Class<?>> subclasses = new ArrayList<>();
-        Class<?> type = container.getClass();
+        Class<?> type = container instanceof CommandSet ? HashSet.class : container.getClass();
         for (; !RoundTrip.isOfJdk(type); type = type.getSuperclass()) {
             subclasses.add(type);
         }

@@ -128,7 +128,7 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
                 .addModule(reading(new CanonicalReaders(base)))
                 .build();
         ObjectMapper unsorted = withIntrospector(withKeys(exact, Style.CANONICAL), EmptyOptionals.COMPONENTS);
-        ObjectMapper sorted = withModifier(unsorted, new CanonicalOrder());
+        ObjectMapper sorted = withModifier(unsorted, CanonicalOrder.OF_VALUES);
         return new Mappers(sorted, unsorted, sorted, sorted);
     }
 
@@ -166,6 +166,15 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
         return new Mappers(
                 withIntrospector(unsorted.original, new SortedSets(() -> Mappers.RESULTS.original)),
                 withIntrospector(sortingMaps, new SortedSets(() -> Mappers.RESULTS.current)));
+    }
+
+    /** A new mapper that writes what {@link #RESULTS} does, but keeps a declared order. */
+    static ObjectMapper orderedResults() {
+        ObjectMapper unsorted = resultsBuilder()
+                .serializationContexts(new TypedViews())
+                .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+                .build();
+        return withModifier(basedOn(unsorted).current, CanonicalOrder.OF_RESULTS);
     }
 
     /** Jackson's own writer prints the shortest digits of a number, as the JDK does only from version 19. */
@@ -223,6 +232,7 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
                 .addModule(new EmptyReferences())
                 .addModule(CompositeKeys.module())
                 .addModule(new Pages())
+                .addModule(CommandSet.module())
                 .addModule(reading(new MissingPrimitives()))
                 .addModule(new SimpleModule(Losses.class.getName()).setSerializerModifier(new Losses()))
                 // By getters, a private field would be left out and a derived value could not be read back.

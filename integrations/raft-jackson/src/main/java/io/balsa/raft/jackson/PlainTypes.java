@@ -62,7 +62,7 @@ final class PlainTypes {
     private PlainTypes() {}
 
     static boolean isPlainContainer(Object container) {
-        return CONTAINERS.contains(container.getClass());
+        return CONTAINERS.contains(container.getClass()) || container instanceof CommandSet;
     }
 
     /** Whether Jackson gives no meaning to an interface of this record, enum or interface, and its annotations at most rename. */

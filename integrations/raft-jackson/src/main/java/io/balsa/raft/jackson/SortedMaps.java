@@ -1,6 +1,7 @@
 package io.balsa.raft.jackson;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -35,10 +36,39 @@ final class SortedMaps extends NopAnnotationIntrospector {
             return null;
         }
         JavaType type = annotated.getType();
-        boolean isOrdered = type.isTypeOrSubTypeOf(SortedMap.class)
+        return isSortedByJackson(type) ? null : new ToSortedMap(type);
+    }
+
+    private static boolean isSortedByJackson(JavaType type) {
+        return type.isTypeOrSubTypeOf(SortedMap.class)
                 || type.getKeyType().isEnumType()
                 || SORTED_BY_JACKSON.contains(type.getKeyType().getRawClass());
-        return isOrdered ? null : new ToSortedMap(type);
+    }
+
+    /** A map that Jackson writes in this class's order. */
+    static Map<?, ?> sorted(Map<?, ?> map, JavaType type) {
+        if (isSortedByJackson(type)) {
+            return map;
+        }
+        ObjectWriter writer = Mappers.RESULTS.current().writerFor(type.getKeyType());
+        List<Object> keys = new ArrayList<>(SortedSets.byText(map.keySet(), writer::writeValueAsString));
+        if (keys.stream()
+                .allMatch(key -> key instanceof Comparable
+                        && key.getClass() == keys.getFirst().getClass())) {
+            keys.sort(null); // stable
+        }
+        return inOrder(map, keys);
+    }
+
+    /** A map that Jackson writes in the order of these keys. */
+    static Map<?, ?> inOrder(Map<?, ?> map, Collection<?> keys) {
+        IdentityHashMap<Object, Integer> ranks = new IdentityHashMap<>();
+        Map<Object, @Nullable Object> sorted = new TreeMap<>(Comparator.comparing(ranks::get));
+        for (Object key : List.copyOf(keys)) { // a get would reorder a map in access order
+            ranks.put(key, ranks.size());
+            sorted.put(key, map.get(key));
+        }
+        return sorted;
     }
 
     private static final class ToSortedMap extends StdConverter<Map<?, ?>, Map<?, ?>> {
@@ -51,20 +81,7 @@ final class SortedMaps extends NopAnnotationIntrospector {
 
         @Override
         public Map<?, ?> convert(Map<?, ?> map) {
-            ObjectWriter writer = Mappers.RESULTS.current().writerFor(type.getKeyType());
-            List<Object> keys = new ArrayList<>(SortedSets.byText(map.keySet(), writer::writeValueAsString));
-            if (keys.stream()
-                    .allMatch(key -> key instanceof Comparable
-                            && key.getClass() == keys.get(0).getClass())) {
-                keys.sort(null); // stable
-            }
-            IdentityHashMap<Object, Integer> ranks = new IdentityHashMap<>();
-            Map<Object, @Nullable Object> sorted = new TreeMap<>(Comparator.comparing(ranks::get));
-            for (Object key : keys) {
-                ranks.put(key, ranks.size());
-                sorted.put(key, map.get(key));
-            }
-            return sorted;
+            return sorted(map, type);
         }
 
         @Override

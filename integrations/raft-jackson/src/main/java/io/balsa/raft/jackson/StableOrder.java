@@ -116,7 +116,8 @@ final class StableOrder extends ValueSerializerModifier {
         }
 
         @Override
-        public void serialize(Object container, JsonGenerator out, SerializationContext context) {
+        public void serialize(Object given, JsonGenerator out, SerializationContext context) {
+            Object container = given instanceof CommandSet set ? set.inHashOrder() : given;
             if (losesTypeNames && !keysOf(container).isEmpty()) {
                 Losses.report(
                         context,

@@ -55,12 +55,9 @@ final class CheckedConnection implements AutoCloseable {
             return new Work<>(Scope.COMMAND, origin, OptionalLong.of(command.time()), body);
         }
 
-        static Work<Long> ofAdvance(TimedSqliteCommands commands, long now) {
+        static <T> Work<T> ofAdvance(long now, SqliteStateMachine.Query<T> body) {
             long index = Call.current().timeIndex();
-            return new Work<>(Scope.COMMAND, () -> origin('T', index, now, new byte[0]), OptionalLong.of(now), db -> {
-                commands.advance(db, now);
-                return now;
-            });
+            return new Work<>(Scope.COMMAND, () -> origin('T', index, now, new byte[0]), OptionalLong.of(now), body);
         }
 
         static <T> Work<T> ofRead(Scope scope, SqliteStateMachine.Query<T> body) {

@@ -139,6 +139,19 @@ final class ClosedStatementTest {
     }
 
     @Test
+    void fromLevel8TheStatementTakesTheNextRow() {
+        Call.ofCommand(8).enter();
+        try (SqliteStateMachine machine = machine(statement -> {
+            statement.setString(1, "[1]");
+            statement.executeUpdate();
+        })) {
+            run(machine, BAD_JSON);
+
+            assertThat(query(machine, "SELECT * FROM t")).isEqualTo("begun,[1]");
+        }
+    }
+
+    @Test
     void aMistakeInTheSqlStopsTheNode() {
         try (SqliteStateMachine machine = machine(NEXT_ROW)) {
             assertThat(failure(machine, "SELECT json_object(?)")).isEmpty();

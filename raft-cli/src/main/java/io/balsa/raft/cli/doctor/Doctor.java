@@ -87,7 +87,9 @@ public final class Doctor {
         /** Every server works, but a state machine's timers have thrown. */
         TIMERS_STOPPED(40),
         /** Every server works, but one rebuilds its state after a failed command. */
-        REBUILDING(41);
+        REBUILDING(41),
+        /** Every server works, but one has found a mistake in its state machine or a wrapper. */
+        STATE_MACHINE_BUG(42);
 
         private final int exitCode;
 
@@ -428,7 +430,8 @@ public final class Doctor {
                 "DIVERGED",
                 Finding.DIVERGED,
                 "after a rollback, " + GroupFindings.RUNBOOK
-                        + "; if a deployment changed the results of commands, start that server with a new resultsVersion, and with"
+                        + "; if a deployment changed what a command does, roll it back, and make that change at a new application level;"
+                        + " only if 'verify' shows equal states, start that server with a new resultsVersion, and with"
                         + " rebuildState if it has a database, then deploy that build to the others; otherwise see the log of that server");
     }
 
@@ -446,6 +449,7 @@ public final class Doctor {
                         Finding.UNREADABLE_INDEX,
                         "that server's log has the exception; if it has just got a new build, roll it back"))
                 .or(() -> ownProblem("TIMERS_STOPPED", Finding.TIMERS_STOPPED, "the leader's log has the exception"))
+                .or(() -> ownProblem("STATE_MACHINE_BUG", Finding.STATE_MACHINE_BUG, "deploy a corrected build"))
                 .or(() -> ownProblem("WITNESS", Finding.WITNESS, WitnessFindings.RUNBOOK))
                 .or(() -> ownProblem("LOSSY_VALUE", Finding.LOSSY_VALUE, "see docs/reference/state-rules.md#checks"))
                 .or(this::overload)

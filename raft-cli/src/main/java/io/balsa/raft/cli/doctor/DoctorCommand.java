@@ -69,7 +69,8 @@ import tools.jackson.databind.JsonNode;
             "38:a group waits for the verdict on a command that threw",
             "39:a server is stuck at a command that another has applied",
             "40:timers have stopped, because they threw; 0 with --wait",
-            "41:a server rebuilds its state after a failed command; 0 with --wait"
+            "41:a server rebuilds its state after a failed command; 0 with --wait",
+            "42:a server has found a mistake in its state machine; 0 with --wait"
         })
 public final class DoctorCommand extends Subcommand {
 
@@ -84,6 +85,7 @@ public final class DoctorCommand extends Subcommand {
             Doctor.Finding.COMMAND_SKIPPED,
             Doctor.Finding.LOSSY_VALUE,
             Doctor.Finding.TIMERS_STOPPED,
+            Doctor.Finding.STATE_MACHINE_BUG,
             Doctor.Finding.REBUILDING,
             Doctor.Finding.WITNESS);
 

@@ -42,6 +42,7 @@ record ServerReport(
             "COMMAND_SKIPPED",
             "LOSSY_VALUE",
             "TIMERS_STOPPED",
+            "STATE_MACHINE_BUG",
             "REBUILDING",
             "WITNESS");
 

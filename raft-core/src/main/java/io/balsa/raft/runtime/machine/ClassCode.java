@@ -31,11 +31,15 @@ record ClassCode(List<Field> fields, List<MethodCode> methods) {
         }
     }
 
-    /** A field's declaration. */
-    record Field(String name, String descriptor, int flags, boolean isAnnotated) {
+    /** A field's declaration. Its generic type is in the form of a signature, and empty if it has no type arguments. */
+    record Field(String name, String descriptor, String generic, int flags, boolean isAnnotated) {
 
         boolean isOrdinary() {
-            return (flags & (ClassFile.ACC_STATIC | ClassFile.ACC_TRANSIENT | ClassFile.ACC_SYNTHETIC)) == 0;
+            return (flags & (ClassFile.ACC_TRANSIENT | ClassFile.ACC_SYNTHETIC)) == 0;
+        }
+
+        boolean isStatic() {
+            return (flags & ClassFile.ACC_STATIC) != 0;
         }
 
         boolean isFinal() {
@@ -64,6 +68,9 @@ record ClassCode(List<Field> fields, List<MethodCode> methods) {
             fields.add(new Field(
                     field.fieldName().stringValue(),
                     field.fieldType().stringValue(),
+                    field.findAttribute(Attributes.signature())
+                            .map(generic -> generic.signature().stringValue())
+                            .orElse(""),
                     field.flags().flagsMask(),
                     field.findAttribute(Attributes.runtimeVisibleAnnotations()).isPresent()));
         }

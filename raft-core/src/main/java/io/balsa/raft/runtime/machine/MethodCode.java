@@ -10,13 +10,16 @@ import java.lang.classfile.Opcode;
 import java.lang.classfile.TypeKind;
 import java.lang.classfile.constantpool.LoadableConstantEntry;
 import java.lang.classfile.constantpool.MethodHandleEntry;
+import java.lang.classfile.instruction.ArrayLoadInstruction;
 import java.lang.classfile.instruction.ArrayStoreInstruction;
 import java.lang.classfile.instruction.BranchInstruction;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.LabelTarget;
+import java.lang.classfile.instruction.LoadInstruction;
 import java.lang.classfile.instruction.NewMultiArrayInstruction;
+import java.lang.classfile.instruction.StoreInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.util.ArrayList;
@@ -27,7 +30,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Finds what one method calls and what it does to instance fields, in the instructions of chapter 6 of the JVM specification. */
+/** Finds what one method calls and what it does to fields, in the instructions of chapter 6 of the JVM specification. */
 final class MethodCode {
 
     /** What an instruction does to a field. */
@@ -40,7 +43,10 @@ final class MethodCode {
         ASSIGN_NEW
     }
 
-    /** @param called the name of the method that is called on the field's value; empty if there is none */
+    /**
+     * @param called the method that is called on the field's value, or "get" if an array is only read; "=" or "." and the name of
+     *     the value's own field that is assigned or read; or the class of an assigned new object. Otherwise it is empty
+     */
     record FieldUse(Member field, Action action, String called) {}
 
     /** A constructor, or one of the JDK's and Kotlin's factories of mutable collections. */
@@ -127,10 +133,13 @@ final class MethodCode {
         boolean isNew = false;
         for (int at = 0; at < code.size(); at++) {
             int next = at + 1;
-            if (opcode(at) == Opcode.GETFIELD) {
+            if (code.get(at) instanceof FieldInstruction access && isRead(access)) {
                 uses.add(useOf(field(at), next));
-            } else if (opcode(at) == Opcode.PUTFIELD) {
-                uses.add(new FieldUse(field(at), isNew ? Action.ASSIGN_NEW : Action.ASSIGN, ""));
+            } else if (code.get(at) instanceof FieldInstruction) {
+                String created = isNew && code.get(at - 1) instanceof InvokeInstruction call
+                        ? call.owner().asInternalName()
+                        : "";
+                uses.add(new FieldUse(field(at), isNew ? Action.ASSIGN_NEW : Action.ASSIGN, created));
             } else if (code.get(at) instanceof InvokeInstruction call) {
                 getters.apply(Member.of(call.method())).ifPresent(field -> uses.add(useOf(field, next)));
             }
@@ -151,6 +160,9 @@ final class MethodCode {
 
     /** Follows one path from a read of the field to the instruction that takes the value from the stack. */
     private FieldUse useOf(Member field, int from) {
+        if (from + 1 < code.size() && opcode(from) == Opcode.DUP && opcode(from + 1) == Opcode.GETFIELD) { // as in ++
+            return new FieldUse(field, Action.READ, "=" + field(from + 1).name());
+        }
         int above = 0; // the slots on top of the value
         int at = from;
         while (at < code.size() && opcode(at) != Opcode.ATHROW && pops(at) <= above) {
@@ -164,9 +176,26 @@ final class MethodCode {
                 return new FieldUse(field, Action.STORE_ELEMENT, "");
             } else if (code.get(at) instanceof InvokeInstruction call && call.opcode() != Opcode.INVOKESTATIC) {
                 return new FieldUse(field, Action.READ, call.name().stringValue());
+            } else if (code.get(at) instanceof ArrayLoadInstruction
+                    || opcode(at) == Opcode.ARRAYLENGTH
+                    || beginsLoopOverArray(at)) {
+                return new FieldUse(field, Action.READ, "get");
+            } else if (opcode(at) == Opcode.PUTFIELD || opcode(at) == Opcode.GETFIELD) {
+                return new FieldUse(
+                        field,
+                        Action.READ,
+                        (opcode(at) == Opcode.PUTFIELD ? "=" : ".") + field(at).name());
             }
         }
         return new FieldUse(field, Action.READ, "");
+    }
+
+    private boolean beginsLoopOverArray(int at) {
+        return at + 2 < code.size()
+                && code.get(at) instanceof StoreInstruction store
+                && code.get(at + 1) instanceof LoadInstruction load
+                && load.slot() == store.slot()
+                && opcode(at + 2) == Opcode.ARRAYLENGTH;
     }
 
     private int pops(int at) {

@@ -1,5 +1,8 @@
 package io.balsa.raft.runtime.machine;
 
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.TimedStateMachine;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -12,22 +15,65 @@ public final class StateOwner {
 
     private final long creator = Thread.currentThread().threadId();
     private final long nodesAtCreation = ChangeScope.nodesStarted();
+    private final StateMachine machine;
+    private final Object code;
     private final Consumer<ChangeScope> onJoin;
+    private volatile @Nullable String unsavedFields;
+    private volatile boolean hasAdvanced;
     private volatile long nodesAtLastChangeAlone;
     private volatile @Nullable ChangeScope joined;
     private volatile @Nullable IllegalStateException refused; // while there was no node to stop
 
-    public StateOwner() {
-        this(scope -> {});
-    }
-
-    public StateOwner(Consumer<ChangeScope> onJoin) {
+    /** @param code the application's object that has the handlers: the state machine itself, or a database's commands */
+    public StateOwner(StateMachine machine, Object code, Consumer<ChangeScope> onJoin) {
+        this.machine = machine;
+        this.code = code;
         this.onJoin = onJoin;
     }
 
     public void join(ChangeScope scope) {
         joined = scope;
+        scope.inner().meet(this);
         onJoin.accept(scope);
+    }
+
+    /** A database opens. Its node then learns of it before the first change, even through a wrapper. */
+    public void onOpen() {
+        InnerMachines.opening().ifPresent(inner -> inner.meet(this));
+    }
+
+    /** Sets the sentence about fields that a node must refuse or report. */
+    public void setUnsavedFields(Optional<String> sentence) {
+        unsavedFields = sentence.orElse(null);
+    }
+
+    Optional<String> unsavedFields() {
+        return Optional.ofNullable(unsavedFields);
+    }
+
+    /** The state machine's {@code advance} is called. */
+    public void onAdvance() {
+        hasAdvanced = true;
+    }
+
+    /** A database's {@code advance} has returned. */
+    public void onAdvanced(boolean hasWritten) {
+        onAdvance();
+        ChangeScope scope = ChangeScope.current();
+        if (scope != null && !hasWritten) {
+            scope.onIdleTimers(machine);
+        }
+    }
+
+    /** The state machine, if it uses time and nothing has given it any. */
+    Optional<TimedStateMachine> withoutTime() {
+        return !hasAdvanced && machine instanceof TimedStateMachine timed && timed.usesTime()
+                ? Optional.of(timed)
+                : Optional.empty();
+    }
+
+    Object code() {
+        return code;
     }
 
     /** The scope of the running node; null if the state machine has none. */

@@ -77,6 +77,14 @@ public final class ValueLoss {
                 || LibraryFeature.EXACT_VALUES.isActiveAt(call.stateLevel());
     }
 
+    /** Whether this thread encodes a row or a command's result that keeps a declared order. A row that a constructor puts does not. */
+    public static boolean keepsDeclaredOrder(@Nullable Purpose purpose, Call call) {
+        return (purpose == Purpose.ROW || purpose == Purpose.RESULT)
+                && (call.stateLevel() == Call.NO_LEVEL
+                        ? ChangeScope.current() != null || call.isRestore()
+                        : LibraryFeature.FAITHFUL_JSON.isActiveAt(call.stateLevel()));
+    }
+
     /** Whether this thread encodes for no state machine, as a client does. */
     public static boolean isForCaller() {
         return Call.current().kind() == Call.Kind.OTHER && ChangeScope.current() == null && purpose() == null;

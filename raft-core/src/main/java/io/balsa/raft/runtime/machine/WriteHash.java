@@ -53,6 +53,12 @@ public final class WriteHash {
         return ofExactly(seed, bytes, length);
     }
 
+    static int lengthWithoutNullMembers(byte[] json) {
+        return mayHaveNullMember(json, json.length)
+                ? withoutNullMembers(new String(json, ISO_8859_1)).length()
+                : json.length;
+    }
+
     /** Looks for a colon before an "n", at eight positions in each step. It is always true of a text too short for one step. */
     private static boolean mayHaveNullMember(byte[] bytes, int length) {
         int last = length - Long.BYTES - 1;

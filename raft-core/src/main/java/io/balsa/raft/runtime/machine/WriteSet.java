@@ -39,6 +39,11 @@ public final class WriteSet {
         write(key, WriteHash.of(~key, 0), /* isNew= */ false, /* isRemoval= */ true);
     }
 
+    /** Notes a write that has no key, so that no later one replaces it. */
+    public void add(long hash) {
+        sum += hash;
+    }
+
     private void write(long keyHash, long hash, boolean isNew, boolean isRemoval) {
         long key = keyHash | Long.MIN_VALUE; // never FREE
         long blank = isNew ? ADDED : 0;
@@ -90,7 +95,7 @@ public final class WriteSet {
 
     /** Returns the hash, which is 0 without writes, and empties the set. */
     long take() {
-        if (firstKey == FREE) {
+        if (firstKey == FREE && sum == 0) {
             return 0;
         }
         if (slots.length > REUSED_LENGTH) {

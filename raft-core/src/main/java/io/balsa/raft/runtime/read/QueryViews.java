@@ -39,7 +39,7 @@ final class QueryViews {
     private final Reads.Owner apply;
     private final Reads reads;
     private final Completer completer;
-    private final ViewCheck check = new ViewCheck(this::warnOfSkippedWrapper);
+    private final ViewCheck check;
     private volatile @Nullable QueryRunners runners; // null until the first view, which most replicas never have
     private volatile @Nullable View latest;
     private volatile long epoch; // rises whenever the views are withdrawn
@@ -66,6 +66,7 @@ final class QueryViews {
         this.reads = reads;
         this.apply = apply;
         this.completer = completer;
+        check = new ViewCheck(parts.config().viewsBehindWrappers(), this::warnOfSkippedWrapper);
     }
 
     // --- the apply thread ---
@@ -127,8 +128,8 @@ final class QueryViews {
     private void warnOfSkippedWrapper() {
         parts.log()
                 .warn("runs queries on the apply thread, because a view would skip the query() of a wrapper or a proxy;"
-                        + " let each wrapper's captureView() return a handler that does what its query() does, or"
-                        + " map(view -> view::query) if that is nothing (docs/guides/extending.md#wrappers)");
+                        + " once each wrapper's view checks what its query() checks, set viewsBehindWrappers"
+                        + " in the RaftConfig (docs/guides/extending.md#wrappers)");
     }
 
     /**
@@ -165,7 +166,7 @@ final class QueryViews {
     }
 
     private boolean isValid(View view) {
-        return view.epoch == epoch && !stopped && !check.isRefused() && !quarantine.isImposed();
+        return view.epoch == epoch && !stopped && !quarantine.isImposed();
     }
 
     /**

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated clock (ADR 108), and the state machine's next deadline, at which the leader must append a time entry.
@@ -22,10 +23,11 @@ public final class LogTime {
      * @param term the term of the last applied entry
      * @param millis the deadline minus the log time at the start of that term; or {@link TimedStateMachine#NO_DEADLINE}
      * @param timeIndex the last applied time entry, or a later entry that a snapshot or a resume skipped to
+     * @param pauseMillis the least time between time entries, which grows while they change nothing
      */
-    public record Deadline(long term, long millis, long timeIndex) {
+    public record Deadline(long term, long millis, long timeIndex, long pauseMillis) {
 
-        static final Deadline NONE = new Deadline(0, TimedStateMachine.NO_DEADLINE, 0);
+        static final Deadline NONE = new Deadline(0, TimedStateMachine.NO_DEADLINE, 0, 1);
 
         public boolean isPending() {
             return millis != TimedStateMachine.NO_DEADLINE;
@@ -33,10 +35,13 @@ public final class LogTime {
     }
 
     /**
-     * A warning is logged when this many consecutive calls of {@code advance} leave a deadline due. The calls take at
+     * A deadline is reported when this many consecutive calls of {@code advance} leave it due, whatever they write. The calls take at
      * least one millisecond each.
      */
     private static final int STUCK_CALLS = 5000;
+
+    /** Or when this many are known to change nothing. The pause doubles with each of them, up to about a second. */
+    private static final int IDLE_CALLS = 10;
 
     private final Application application;
     private final boolean isUsed;
@@ -49,6 +54,9 @@ public final class LogTime {
 
     private long timeIndex;
     private long leftDueCalls; // consecutive calls of advance that left a deadline due
+    private int idleCalls; // the last of those, up to IDLE_CALLS, that have changed nothing
+    private long leftDue; // the deadline that the last call left
+    private volatile @Nullable String stuck;
     private boolean changed = true; // whether the state may have changed since the deadline was published
     private volatile Deadline deadline = Deadline.NONE;
     private volatile boolean inactive;
@@ -116,7 +124,7 @@ public final class LogTime {
         long next = TimedStateMachine.NO_DEADLINE;
         if (isUsed) {
             next = application.advance(timeIndex, now);
-            warnIfStuck(next);
+            noteIfDue(next);
         }
         lastRunIndex = Math.max(lastRunIndex, timeIndex);
         if (failedIndex != 0 && failedIndex <= lastRunIndex) {
@@ -138,15 +146,21 @@ public final class LogTime {
         return failedTerm;
     }
 
-    /** Warns if a deadline stays due. This is not an error, because a very long backlog of timers looks the same. */
-    private void warnIfStuck(long next) {
-        leftDueCalls = next <= now ? leftDueCalls + 1 : 0;
-        if (leftDueCalls == STUCK_CALLS) {
-            warnings.accept(
-                    "the state machine's deadline " + next + " is still due at log time " + now + ", after "
-                            + STUCK_CALLS
-                            + " calls of advance, and each call costs a log entry. Unless advance is working off a backlog,"
-                            + " nextDeadline is wrong: it must return NO_DEADLINE, not 0 or the current time, if nothing is scheduled");
+    /** Reports a deadline that stays due. This is not an error, because a very long backlog of timers looks the same. */
+    private void noteIfDue(long next) {
+        boolean worksOffBacklog = leftDue < next && next < now;
+        leftDue = next;
+        leftDueCalls = next > now ? 0 : worksOffBacklog ? 1 : leftDueCalls + 1;
+        idleCalls = next <= now && application.wereTimersIdle() ? Math.min(IDLE_CALLS, idleCalls + 1) : 0;
+        if (leftDueCalls < STUCK_CALLS && idleCalls < IDLE_CALLS) {
+            stuck = null;
+        } else if (stuck == null) {
+            String sentence = "the state machine's deadline " + next + " is still due at log time " + now + ", after "
+                    + leftDueCalls
+                    + " calls of advance, and each call costs a log entry. Unless advance is working off a backlog,"
+                    + " nextDeadline is wrong: it must return NO_DEADLINE, not 0 or the current time, if nothing is scheduled";
+            stuck = sentence;
+            warnings.accept(sentence);
         }
     }
 
@@ -157,12 +171,15 @@ public final class LogTime {
     void publish(int libraryLevel) {
         changed = false;
         long next = application.nextDeadline();
+        if (next != leftDue && (idleCalls > 0 || next > now)) {
+            noteIfDue(TimedStateMachine.NO_DEADLINE); // a command has changed it
+        }
         long millis = next == TimedStateMachine.NO_DEADLINE ? next : Math.max(0, next) - termStart;
         inactive = next != TimedStateMachine.NO_DEADLINE && !LibraryFeature.LOG_TIME.isActiveAt(libraryLevel);
         Deadline before = deadline;
         boolean sooner = term != before.term || timeIndex != before.timeIndex || millis < before.millis;
         if (sooner || millis != before.millis) {
-            deadline = new Deadline(term, millis, timeIndex);
+            deadline = new Deadline(term, millis, timeIndex, 1L << idleCalls);
         }
         if (sooner && deadline.isPending()) {
             listener.accept(term);
@@ -180,7 +197,8 @@ public final class LogTime {
                             + " deploy a corrected build"));
         }
         if (!inactive) {
-            return Optional.empty();
+            return Optional.ofNullable(stuck)
+                    .map(sentence -> new RaftHealth.Problem(RaftHealth.Kind.STATE_MACHINE_BUG, sentence));
         }
         return Optional.of(new RaftHealth.Problem(
                 RaftHealth.Kind.TIME_INACTIVE,

@@ -371,7 +371,7 @@ class ClassLoaderTest {
     private static final class Machine extends TypedStateMachine<String, String, String, String> {
 
         private final StateTable<String, String> rows = declareTable("rows", Codec.utf8(), Codec.utf8());
-        private final Application owner;
+        private final transient Application owner;
 
         Machine(Application owner) {
             super(owner.protocol);

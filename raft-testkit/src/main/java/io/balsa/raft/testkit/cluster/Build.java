@@ -122,6 +122,7 @@ final class Build implements StateMachine, QueryHandler {
                 .transferWhenSlow(config.transferWhenSlow())
                 .transferToPreferred(config.transferToPreferred())
                 .forwardProposals(config.forwardProposals())
+                .viewsBehindWrappers(config.viewsBehindWrappers())
                 .divergenceInterval(config.divergenceInterval());
         assert copy.build().toMap().equals(config.toMap()) : "every setting must be copied";
         return copy.resultsVersion(version).build();

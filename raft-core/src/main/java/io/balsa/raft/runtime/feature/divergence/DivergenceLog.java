@@ -20,7 +20,8 @@ public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, 
     private static final String ADVICE =
             "Copy that node's directory first: if other nodes' disks were rolled back, it may hold the last copy of acknowledged writes,"
                     + " which a restart or a leader's snapshot can replace."
-                    + " If a new build changed the results, give it a new resultsVersion, or roll it back while only a minority runs it."
+                    + " If a new build changed what a command does, roll it back while only a minority runs it, and make that change at a new"
+                    + " application level. Give it a new resultsVersion instead only if 'balsa verify' shows equal states."
                     + " Start a node that has a database once with rebuildState(); wipe any other node if the quarantine returns";
 
     /** Logs, on the leader, that a server has diverged. */
@@ -99,9 +100,9 @@ public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, 
                 RaftHealth.Kind.REPLICAS_DIFFER,
                 "replicas returned different results " + from(difference)
                         + ", and no majority agreed. Either the state machine is not deterministic,"
-                        + " or a build changed its results without a new resultsVersion, or disks were rolled back."
-                        + " Copy the directories first. Compare the states with 'balsa verify',"
-                        + " then restore the cluster from the right replica, or accept the difference ('balsa accept-divergence', from library level "
+                        + " or a build changed a command without a new application level, or disks were rolled back."
+                        + " Copy the directories first. Compare the states with 'balsa verify'; a new resultsVersion fits only if they are equal."
+                        + " Then restore the cluster from the right replica, or accept the difference ('balsa accept-divergence', from library level "
                         + LibraryFeature.HASH_RESTARTS.level() + ")");
     }
 

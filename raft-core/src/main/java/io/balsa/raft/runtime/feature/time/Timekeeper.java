@@ -39,6 +39,9 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
 
     private static final long MIN_IDLE_MILLIS = 1000;
 
+    /** The most log time that a crash loses while a deadline is pending. */
+    private static final long MAX_IDLE_MILLIS = 60_000;
+
     /**
      * The shortest interval between idle time entries at the start of a term. It is below {@link #MIN_IDLE_MILLIS}, so
      * that log time also advances while no leader lasts a second.
@@ -246,9 +249,9 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
             return;
         }
         // The interval doubles while no commands arrive. This keeps an idle group quiet, and an election loses at most
-        // half of the idle time.
-        long idleMillis = Math.max(minIdleMillis(), (countedUntilNanos - busyNanos) / MILLI_NANOS);
-        long waitMillis = Math.max(1, Math.min(idleMillis, deadline.millis() - countedMillis));
+        // half of the idle time, or a minute.
+        long idleMillis = Math.clamp((countedUntilNanos - busyNanos) / MILLI_NANOS, minIdleMillis(), MAX_IDLE_MILLIS);
+        long waitMillis = Math.max(deadline.pauseMillis(), Math.min(idleMillis, deadline.millis() - countedMillis));
         dueNanos = countedUntilNanos + waitMillis * MILLI_NANOS;
         dueNanos = dueNanos - retryNanos < 0 ? retryNanos : dueNanos;
         scheduled = true;

@@ -51,6 +51,9 @@ class EarlyFeaturesTest {
             case EXACT_VALUES -> Optional.empty(); // ExactValuesOnNodesTest pins the outcomes at level 6
             case LOGGED_SKIPS -> Optional.empty(); // no archive is opened with a skip; see FailedCommandsTest
             case VERDICTS -> Optional.empty(); // an entry that threw had stopped its node; see FailedCommandsTest
+            case FAITHFUL_JSON, DATE_KEYS -> Optional.empty(); // DeclaredOrderTest pins the outcomes at level 7
+            case SQL_REPREPARES -> Optional.empty(); // ClosedStatementTest pins those of earlier levels
+            case COMPARED_SQL_AND_STATE -> Optional.empty(); // it changes only hashes
             // These decide what a leader may append, what a frame must carry, or the form of a new snapshot.
             case HISTORY_IDS, FILE_SETS, POLICY_PAUSE, PINNED_VALUE_FORMAT, HASH_RESTARTS, TERM_STARTS ->
                 Optional.empty();

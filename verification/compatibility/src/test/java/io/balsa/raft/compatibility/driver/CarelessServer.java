@@ -51,7 +51,7 @@ public final class CarelessServer implements SqliteCommands {
     private final Flaw flaw;
     private final SqliteStateMachine database;
     private final RaftNode node;
-    private int levelChanges;
+    private transient int levelChanges;
 
     private CarelessServer(String[] args) {
         id = Integer.parseInt(args[0]);
