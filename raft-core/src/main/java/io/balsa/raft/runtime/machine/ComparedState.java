@@ -21,7 +21,7 @@ public final class ComparedState {
         Optional<byte[]> canonicalForm(T value);
     }
 
-    private static final int PERIOD = 1009; // a prime, because commands may alternate with time entries
+    private static final int PERIOD = 2003; // a prime, because commands may alternate with time entries
     private static final int SMALLEST_LIMIT_BYTES = 1 << 10;
     private static final int DOUBLINGS = 8; // up to 256 KiB
     private static final int MOST_BYTES_WITH_NULLS = 4; // for each byte without them

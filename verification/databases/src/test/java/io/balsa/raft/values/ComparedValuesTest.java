@@ -40,7 +40,7 @@ final class ComparedValuesTest {
 
     private static final Protocol<Visit, Boolean, String, String> PROTOCOL =
             JacksonCodec.protocol(Visit.class, Boolean.class, String.class, String.class);
-    private static final int COMMANDS = 3100; // three periods
+    private static final int COMMANDS = 3100; // more than a period
 
     @TempDir
     private Path directory;
