@@ -14,6 +14,7 @@ import io.balsa.raft.jackson.JacksonCodec;
 import io.balsa.raft.rocksdb.RocksBatch;
 import io.balsa.raft.rocksdb.RocksCommands;
 import io.balsa.raft.rocksdb.RocksStateMachine;
+import io.balsa.raft.sqlite.SqliteCommands;
 import io.balsa.raft.sqlite.SqliteService;
 import io.balsa.raft.sqlite.SqliteStateMachine;
 import io.balsa.raft.sqlite.TimedSqliteCommands;
@@ -27,6 +28,9 @@ import io.balsa.raft.typed.TimedTypedStateMachine;
 import io.balsa.raft.typed.TypedClient;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -38,6 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.sqlite.Function;
 
 /** Natural mistakes in a state machine or its wrapper, which a node refuses or reports. */
 @Tag("long")
@@ -164,6 +169,36 @@ final class MistakesOnNodesTest {
         nodes.stop(1);
         assertThatThrownBy(() -> start(service.stateMachine(directory.resolve("db"))))
                 .hasMessageContaining("its field last changes");
+    }
+
+    @Test
+    void aFunctionMayReadTheCommandsTimeFromATransientField() {
+        RaftNode node = start(new SqliteStateMachine(directory.resolve("db"), new SqliteCommands() {
+            private transient long time;
+
+            @Override
+            public void configure(Connection db) throws SQLException {
+                Function.create(db, "current_timestamp", new Function() {
+                    @Override
+                    protected void xFunc() throws SQLException {
+                        result(time);
+                    }
+                });
+            }
+
+            @Override
+            public byte[] apply(Connection db, Command command) throws SQLException {
+                time = command.time();
+                try (Statement select = db.createStatement();
+                        ResultSet row = select.executeQuery("SELECT CURRENT_TIMESTAMP")) {
+                    return Codec.int64().encode(row.getLong(1) - command.time());
+                }
+            }
+        }));
+
+        assertThat(Codec.int64().decode(node.propose(new byte[1]).join().result()))
+                .isZero();
+        assertThat(bugs(node)).isEmpty();
     }
 
     @Test
