@@ -40,6 +40,7 @@ nav:
       - guides/codecs.md
       - guides/time-and-watches.md
       - guides/databases.md
+      - guides/server.md
       - guides/remote.md
       - guides/spring-boot.md
       - guides/sharding.md

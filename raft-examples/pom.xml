@@ -39,7 +39,7 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
-      <artifactId>raft-remote</artifactId>
+      <artifactId>raft-server</artifactId>
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>

@@ -62,6 +62,11 @@
       </dependency>
       <dependency>
         <groupId>io.balsa</groupId>
+        <artifactId>raft-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
         <artifactId>raft-coordination</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -183,7 +183,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Snapshots, certificate renewal or an event log keep failing; the node's health has the reason.
+          summary: Snapshots, certificate renewal, an event log or the leader's job keep failing; the node's health has the reason.
           runbook: docs/operating/troubleshooting.md#failing-tasks
       - alert: RaftHeapLow
         expr: raft:problem{kind="heap_low"}

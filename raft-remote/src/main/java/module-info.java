@@ -27,5 +27,6 @@ module io.balsa.raft.remote {
     exports io.balsa.raft.remote.http;
     exports io.balsa.raft.remote.live;
     exports io.balsa.raft.remote.setting to
+            io.balsa.raft.server,
             io.balsa.raft.spring;
 }

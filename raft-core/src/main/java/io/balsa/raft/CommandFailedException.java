@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * failure that every replica has. The library undoes the command's writes to SQLite and, from library level 6, to tables and RocksDB. The
  * state machine must undo any other change first. The proposer gets a {@link ProposalRefusedException} with the
  * reason {@link ProposalRefusedException.Reason#INVALID}, and this exception as its cause. A proposer in another
- * process gets a copy with the code and the message.
+ * process gets a copy with the code and the message. {@code TypedClient.call} throws it directly.
  *
  * <p>Only the {@link #code} is compared between replicas and kept for a session's retry.
  */

@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-import io.balsa.raft.async.OwnedFuture;
+import io.balsa.raft.async.RelayFuture;
 import io.balsa.raft.async.SessionQueues;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * {@link #succeed} or {@link #fail}, so any other completion is the caller's. {@code orTimeout} and {@code completeOnTimeout} call the
  * overridden methods. A callback would do the same, but would cost every command three more objects. Thread-safe.
  */
-final class CommandFuture extends OwnedFuture<Applied> {
+final class CommandFuture extends RelayFuture<Applied> {
 
     private final BooleanSupplier isLate;
     private final Runnable onGaveUpLate;

@@ -16,7 +16,7 @@ record OpenCommand(long sequence, byte[] command, CommandFuture answer, Phase ph
         QUEUED,
         /** It is being proposed. */
         IN_FLIGHT,
-        /** Its retries have ended, so only the caller can resolve or abandon it. */
+        /** Its retries have ended. The caller can resolve it until a new command needs its place. */
         LEFT_BEHIND
     }
 

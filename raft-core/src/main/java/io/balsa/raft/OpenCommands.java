@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class OpenCommands {
 
-    /** The limit of one session, which is about a node's default {@link RaftConfig#maxPendingBytes}. */
-    static final long MAX_QUEUED_BYTES = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
-
-    /** The heap that a queued command needs for its future, its callback and its entries in the collections. */
-    static final int QUEUED_OVERHEAD_BYTES = 256;
-
     private final Map<Long, OpenCommand> open = new LinkedHashMap<>(); // inserted in sequence order
     private final NavigableSet<Long> queued = new TreeSet<>();
     private final OversizedTurns turns = new OversizedTurns();
@@ -40,6 +35,7 @@ final class OpenCommands {
     private long queuedOversizedBytes;
     private volatile @Nullable SessionQueues shared; // null until a request has reached a node of this process
     private long nextSequence;
+    private long abandonedUpTo; // the last command that has lost its place to a new one
     private long firstSparedSequence; // the first command that arrived during the current draining
     private boolean isDraining;
     private volatile boolean ended;
@@ -62,15 +58,13 @@ final class OpenCommands {
 
     /** Gives a command the next number, and marks it as in flight or queued. Empty if it can be neither. */
     synchronized Optional<OpenCommand> add(byte[] command) {
+        makePlaceFor(nextSequence);
         boolean isQueued = !isInWindow(nextSequence) || !queued.isEmpty() || isDraining;
         long heldBytes = OversizedTurns.isOversized(command) ? queuedOversizedBytes : queuedBytes;
-        boolean isFull = heldBytes > 0 && heldBytes + queuedBytesOf(command) > MAX_QUEUED_BYTES;
+        boolean isFull = heldBytes > 0 && heldBytes + queuedBytesOf(command) > SessionQueues.MAX_SESSION_BYTES;
         SessionQueues limits = shared;
         boolean hasPlace = isInWindow(nextSequence); // which other sessions cannot take away
-        if (isBlocked(nextSequence)) {
-            return Optional.empty();
-        } else if (isFull
-                || (limits != null && !hasPlace && !limits.admits(allQueuedBytes(), queuedBytesOf(command)))) {
+        if (isFull || (limits != null && !hasPlace && !limits.admits(allQueuedBytes(), queuedBytesOf(command)))) {
             if (limits != null && limits.limitsDelay() && isWindowLate()) {
                 harm.onFull(open.size());
             }
@@ -92,13 +86,16 @@ final class OpenCommands {
         harm.onCallerGaveUp(open.size());
     }
 
-    /** Whether this command is late in an overloaded session. Also reports a late command to the harm rule, which has no timer. */
-    synchronized boolean isHarmfullyLate(OpenCommand command) {
-        if (!command.answer().isLate()) {
-            return false;
+    /**
+     * Whether this command would miss its caller's deadline, or is late in an overloaded session. Also reports a late command to the harm
+     * rule, which has no timer.
+     */
+    synchronized boolean isTooLate(OpenCommand command) {
+        boolean isLate = command.answer().isLate();
+        if (isLate) {
+            harm.onLate(open.size());
         }
-        harm.onLate(open.size());
-        return harm.isHarmful();
+        return (isLate && harm.isHarmful()) || command.answer().missesDeadline();
     }
 
     /** Whether the oldest command in the window that has a time limit is late. */
@@ -117,7 +114,7 @@ final class OpenCommands {
 
     /** Whether the draining thread should refuse this command. It spares later arrivals, which could otherwise keep it busy without end. */
     synchronized boolean isOverdue(OpenCommand command) {
-        return command.sequence() < firstSparedSequence && isHarmfullyLate(command);
+        return command.sequence() < firstSparedSequence && isTooLate(command);
     }
 
     /** Adopts the limits of the node that a request has reached, and moves the queue's bytes to that node's budget. */
@@ -168,7 +165,7 @@ final class OpenCommands {
     }
 
     private static long queuedBytesOf(byte[] command) {
-        return (long) command.length + QUEUED_OVERHEAD_BYTES;
+        return (long) command.length + SessionQueues.COMMAND_OVERHEAD_BYTES;
     }
 
     /** Whether the cluster would accept this number now. Once true, it stays true. */
@@ -176,7 +173,20 @@ final class OpenCommands {
         return sequence - acknowledgedUpTo() <= RaftSession.MAX_UNACKNOWLEDGED;
     }
 
-    /** Whether only the caller can bring this number into the window, so that waiting might never end. */
+    /** Abandons the commands that keep a new one out of the window, and that no retry is going to settle. */
+    private void makePlaceFor(long sequence) {
+        while (isBlocked(sequence)) {
+            abandonedUpTo = oldest().sequence();
+            open.remove(abandonedUpTo);
+        }
+    }
+
+    /** Whether the session may have abandoned this command by itself. */
+    private boolean hasLostItsPlace(long sequence) {
+        return sequence >= 1 && sequence <= abandonedUpTo;
+    }
+
+    /** Whether a command whose retries have ended keeps this number out of the window. */
     private boolean isBlocked(long sequence) {
         return !isInWindow(sequence) && oldest().phase() == Phase.LEFT_BEHIND;
     }
@@ -203,6 +213,9 @@ final class OpenCommands {
         }
         while (!queued.isEmpty()) {
             long first = queued.first();
+            if (!get(first).mayBeApplied()) { // a command that is being resolved takes no other's place
+                makePlaceFor(first);
+            }
             if (!ended && !isInWindow(first) && !isBlocked(first) && !isOverdue(get(first))) {
                 break;
             }
@@ -270,17 +283,26 @@ final class OpenCommands {
         return found;
     }
 
-    /** Marks a command as in flight or queued again, and returns it; empty if it is either already. */
-    synchronized Optional<OpenCommand> again(long sequence) {
+    /** A command's pending result, and the command itself if the caller must start it. */
+    record Resolution(CompletableFuture<Applied> result, Optional<OpenCommand> toStart) {}
+
+    /** Marks a command as in flight or queued again, unless it is either already. */
+    synchronized Resolution again(long sequence) {
+        if (hasLostItsPlace(sequence)) {
+            var lost = new OutcomeUnknownException("the session has forgotten command " + sequence + ", because "
+                    + RaftSession.MAX_UNACKNOWLEDGED + " later ones needed its place; resolve a command sooner");
+            return new Resolution(CompletableFuture.failedFuture(lost), Optional.empty());
+        }
         withdrawIfCancelled(sequence); // the caller may be in a callback that runs before the session's own
         OpenCommand found = get(sequence);
         if (found.phase() == Phase.LEFT_BEHIND) {
-            return Optional.of(put(found.again(isInWindow(sequence) ? Phase.IN_FLIGHT : Phase.QUEUED)));
+            OpenCommand next = put(found.again(isInWindow(sequence) ? Phase.IN_FLIGHT : Phase.QUEUED));
+            return new Resolution(next.answer(), Optional.of(next));
         }
         if (found.phase() == Phase.IN_FLIGHT && found.answer().isDone()) {
             put(found.again(Phase.IN_FLIGHT)); // the first caller has cancelled, so the retry needs a new future
         }
-        return Optional.empty();
+        return new Resolution(get(sequence).answer(), Optional.empty());
     }
 
     /** No attempt of this command is under way any more, and it may be in a log. Returns the future to fail. */
@@ -301,7 +323,7 @@ final class OpenCommands {
 
     /** Forgets a command that is not under way. */
     synchronized void abandon(long sequence) {
-        if (get(sequence).phase() != Phase.LEFT_BEHIND) {
+        if (!hasLostItsPlace(sequence) && get(sequence).phase() != Phase.LEFT_BEHIND) {
             throw new IllegalStateException("command " + sequence + " is in flight");
         }
         open.remove(sequence);

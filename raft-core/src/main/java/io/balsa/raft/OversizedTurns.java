@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.runtime.agent.Oversize;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -52,7 +53,7 @@ final class OversizedTurns {
     }
 
     private boolean fits(int bytes) {
-        return sent.isEmpty() || sentBytes + bytes <= OpenCommands.MAX_QUEUED_BYTES;
+        return sent.isEmpty() || sentBytes + bytes <= SessionQueues.MAX_SESSION_BYTES;
     }
 
     private void take(long sequence, int bytes) {

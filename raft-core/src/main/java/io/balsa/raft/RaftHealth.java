@@ -84,7 +84,7 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         /**
          * A background task has failed repeatedly, such as taking snapshots, renewing certificates or writing the event log.
          *
-         * <p>A snapshot, the announcement of an address and an event logger count after two failures in a row, and a snapshot that
+         * <p>A snapshot, the announcement of an address, an event logger and a leader's job count after two failures in a row, and a snapshot that
          * frees a host's shared log after five. A renewed certificate counts after two checks, or at once if the peer certificate in
          * use is invalid. A host's {@code onDelete} counts at once.
          */

@@ -1,7 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.async.ContextLoader;
-import io.balsa.raft.async.OwnedFuture;
+import io.balsa.raft.async.RelayFuture;
 import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionLimits;
@@ -32,8 +32,8 @@ import java.util.function.Supplier;
  * <p><b>Queueing.</b> The cluster accepts {@link #MAX_UNACKNOWLEDGED} commands, counted from the oldest unresolved one.
  * Further commands get their numbers, wait in the session and are sent in order; their retry policy starts then. The queue
  * holds 64 MiB or a sixteenth of the heap, whichever is less, counting 256 extra bytes for each command. More are refused as
- * {@link ProposalRefusedException.Reason#OVERLOADED}. So are commands that would have to wait for one whose retries have run
- * out: {@linkplain #resolve resolve} or {@linkplain #abandon abandon} that one.
+ * {@link ProposalRefusedException.Reason#OVERLOADED}. If a new command would have to wait for one whose retries have run
+ * out, the session {@linkplain #abandon abandons} that one, so {@linkplain #resolve resolve} it before you propose that many more.
  *
  * <p>If the channel calls a node or a remote client on the same thread, two more limits apply. All sessions of that node, host or client
  * share a quarter of the heap for their queues; beyond that, each session keeps a small share. And a command is <i>late</i> once it has
@@ -50,6 +50,9 @@ import java.util.function.Supplier;
  *
  * <p>The session then refuses its late queued commands as {@code OVERLOADED}, at each proposal and each reply. It also stops
  * retrying a late command that the node has refused as {@code OVERLOADED}. Both end after ten seconds without a late command.
+ *
+ * <p><b>Deadlines.</b> {@code orTimeout} on a command's future is its deadline, as for {@link RaftNode#propose}. The session refuses a queued
+ * command that would miss it, and does not retry a refusal for overload that late.
  *
  * <p><b>Large commands.</b> Commands above 4 MiB have the queue's limit a second time, and one of them always fits. The same limit applies
  * to those in flight, because a node would refuse more. The others wait for their turn, and smaller commands overtake them.
@@ -203,12 +206,13 @@ public final class RaftSession {
      * Retries a command whose outcome is unknown, applying it if it was not applied yet.
      *
      * @param sequence one of {@link #unresolved}
-     * @return as for {@link #propose}; for a command that is in flight or queued, its pending result
+     * @return as for {@link #propose}; for a command that is in flight or queued, its pending result; for one that the session has
+     *     abandoned, an {@link OutcomeUnknownException}
      * @throws IllegalArgumentException if the outcome of that command is known
      */
     public CompletableFuture<Applied> resolve(long sequence) {
-        Optional<OpenCommand> again = commands.again(sequence);
-        return again.isPresent() ? start(again.get()) : commands.get(sequence).answer();
+        OpenCommands.Resolution again = commands.again(sequence);
+        return again.toStart().map(this::start).orElse(again.result());
     }
 
     /**
@@ -358,7 +362,7 @@ public final class RaftSession {
             @Override
             public boolean isTooLateAfter(Throwable failure) {
                 // A late command's retry would take the place of one that can still reach its caller in time (ADR 251).
-                return isOverload(failure) && commands.isHarmfullyLate(command);
+                return isOverload(failure) && commands.isTooLate(command);
             }
         };
         new SessionExchange(route, retry, loader, request, command.mayBeApplied(), asker, command.answer()).attempt();
@@ -407,8 +411,7 @@ public final class RaftSession {
     private void giveUp(OpenCommand command, Throwable failure, boolean mayBeApplied) {
         if (mayBeApplied) {
             commands.giveUp(command.sequence()).fail(new UnresolvedCommandException(command.sequence(), failure));
-            drainQueue(); // after the callbacks, because one that resolves the command saves the queue from being
-            // refused
+            drainQueue(); // after the callbacks, which may resolve the command before it loses its place
         } else {
             fail(command, failure);
         }
@@ -445,7 +448,7 @@ public final class RaftSession {
     private static ProposalRefusedException late() {
         return new ProposalRefusedException(
                 ProposalRefusedException.Reason.OVERLOADED,
-                "the command cannot start within maxQueueDelay, because its session has too many in flight");
+                "the command cannot start within maxQueueDelay or its deadline, because its session has too many in flight");
     }
 
     private static boolean isOverload(Throwable failure) {
@@ -464,7 +467,7 @@ public final class RaftSession {
             ContextLoader loader,
             Supplier<byte[]> request,
             BiConsumer<SessionAnswer, CompletableFuture<T>> conclusion) {
-        OwnedFuture<T> future = new OwnedFuture<>();
+        RelayFuture<T> future = new RelayFuture<>();
         SessionExchange.Asker asker = new SessionExchange.Asker() {
             @Override
             public void onAnswer(SessionAnswer answer, boolean isRepeated) {

@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.async.LocalChannel;
-import io.balsa.raft.async.OwnedFuture;
+import io.balsa.raft.async.RelayFuture;
 import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.session.FailureMessage;
 import io.balsa.raft.session.SessionAnswer;
@@ -58,7 +58,7 @@ final class SessionExchange {
     private final ContextLoader loader;
     private final Supplier<byte[]> request;
     private final Asker asker;
-    private final OwnedFuture<?> outcome;
+    private final RelayFuture<?> outcome;
     private boolean mayBeApplied;
     private int attempts;
 
@@ -78,7 +78,7 @@ final class SessionExchange {
             Supplier<byte[]> request,
             boolean mayBeApplied,
             Asker asker,
-            OwnedFuture<?> outcome) {
+            RelayFuture<?> outcome) {
         this.outcome = outcome;
         this.route = route;
         this.retry = retry;
@@ -102,7 +102,7 @@ final class SessionExchange {
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
-        outcome.dependOn(answer);
+        outcome.relay(answer);
         var _ = answer.whenComplete((bytes, failure) -> {
             if (failure == null) {
                 onAnswered(bytes);

@@ -2,7 +2,8 @@ package io.balsa.raft;
 
 /**
  * A session command ran out of retries with its outcome unknown. It may have been applied, or still may be. Pass
- * {@link #sequence} to {@link RaftSession#resolve} at any time to retry without applying it twice.
+ * {@link #sequence} to {@link RaftSession#resolve} to retry without applying it twice. The session abandons the command once
+ * {@link RaftSession#MAX_UNACKNOWLEDGED} later ones need its place.
  */
 public final class UnresolvedCommandException extends RaftException {
 

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.transport.ForwardingTransport;
 import io.balsa.raft.transport.LocalNetwork;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @DisplayName("RaftNodeBuilderTest: A node builder")
 class RaftNodeBuilderTest {
@@ -34,6 +37,44 @@ class RaftNodeBuilderTest {
         assertThat(node.terminated()).isNotDone();
         node.close();
         assertThat(node.terminated()).isCompleted();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, http://10.0.0.1:7001 http://10.0.0.2:7001, default, true",
+        "true, 127.0.0.1:7001 https://db.example:7001, default, true",
+        "true, 127.0.0.1:7001 127.example:7001, default, true",
+        "true, 10.0.0.1:7001 10.0.0.2:7001, automatic, false",
+        "true, http://10.0.0.1:7001, default, false",
+        "true, LOCALHOST:7001 https://127.8.0.2:7002 [::1]:7003, default, false",
+        "true, 127.0.0.1:7001 127.0.0.1:7002, explicit, true",
+        "false, http://10.0.0.1:7001 http://10.0.0.2:7001, default, false"
+    })
+    void waitsForTheBootstrapBeyondLoopback(boolean hasSockets, String addresses, String choice, boolean waits) {
+        RaftNode.Builder builder = RaftNode.builder()
+                .cluster("orders")
+                .id(1)
+                .stateMachine(Command::data)
+                .storage(new MemoryStorage())
+                .transport(new ForwardingTransport(new LocalNetwork(1).transport()) {
+                    @Override
+                    public boolean hasSocketAddresses() {
+                        return hasSockets;
+                    }
+                });
+        String[] members = addresses.split(" ", -1);
+        for (int id = 1; id <= members.length; id++) {
+            builder.member(id, members[id - 1]);
+        }
+        if (!choice.equals("default")) {
+            var _ = choice.equals("explicit") ? builder.explicitBootstrap() : builder.automaticBootstrap();
+        }
+
+        try (RaftNode node = builder.build()) {
+            node.start();
+
+            assertThat(node.health().has(RaftHealth.Kind.AWAITS_BOOTSTRAP)).isEqualTo(waits);
+        }
     }
 
     @Test

@@ -364,21 +364,6 @@ class RaftSessionTest {
         }
 
         @Test
-        @DisplayName("too many commands follow an unresolved one, until that is resolved")
-        void overloaded() {
-            cluster.lose(unknown()).lose(unknown()).lose(unknown());
-            assertFails(session.propose(bytes("first")), UnresolvedCommandException.class);
-            for (int i = 1; i < RaftSession.MAX_UNACKNOWLEDGED; i++) {
-                session.propose(bytes("x")).join();
-            }
-
-            assertFails(session.propose(bytes("y")), ProposalRefusedException.class)
-                    .satisfies(e -> assertThat(e.reason()).isEqualTo(ProposalRefusedException.Reason.OVERLOADED));
-            session.resolve(1).join();
-            assertThat(session.propose(bytes("z")).join().result()).isEqualTo(bytes("z"));
-        }
-
-        @Test
         @DisplayName("the cluster remembers too many commands: refused, or unresolved if it was proposed before")
         void clusterOverloaded() {
             byte[] full = new SessionAnswer.Refused(SessionRefusal.TOO_MANY_UNACKNOWLEDGED).encode();

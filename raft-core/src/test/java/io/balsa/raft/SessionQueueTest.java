@@ -44,7 +44,7 @@ class SessionQueueTest {
     private static final int HARMING_COMMANDS = 2;
     private static final byte[] LARGE = new byte[10 << 20];
     private static final int LARGE_AT_ONCE =
-            (int) Math.max(1, OpenCommands.MAX_QUEUED_BYTES / (LARGE.length + OpenCommands.QUEUED_OVERHEAD_BYTES));
+            (int) Math.max(1, SessionQueues.MAX_SESSION_BYTES / (LARGE.length + SessionQueues.COMMAND_OVERHEAD_BYTES));
 
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
     private record Request(byte[] bytes, CompletableFuture<byte[]> reply) {}
@@ -96,7 +96,7 @@ class SessionQueueTest {
     @Test
     void refusesWhatExceedsItsBoundInBytesUntilSpaceIsFreed() {
         propose(session, MAX_UNACKNOWLEDGED);
-        byte[] part = new byte[(int) OpenCommands.MAX_QUEUED_BYTES / 16 - OpenCommands.QUEUED_OVERHEAD_BYTES];
+        byte[] part = new byte[(int) SessionQueues.MAX_SESSION_BYTES / 16 - SessionQueues.COMMAND_OVERHEAD_BYTES];
         List<CompletableFuture<Applied>> queued =
                 IntStream.range(0, 16).mapToObj(i -> session.propose(part)).toList();
 
@@ -207,13 +207,46 @@ class SessionQueueTest {
     }
 
     @Test
-    void refusesToWaitForACommandThatIsOutOfRetries() {
+    void abandonsACommandThatIsOutOfRetriesForAQueuedOne() {
         CompletableFuture<Applied> queued = queueOne(session);
+        Request lost = inFlight.removeFirst();
 
+        lost.reply().completeExceptionally(unknown());
+        replyToAll();
+        reply(lost);
+
+        assertThat(queued).isCompleted();
+        assertThat(cluster.ran).as("a late copy of the abandoned command").doesNotContain("0");
+        assertThat(session.resolve(1))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(OutcomeUnknownException.class);
+        session.abandon(1);
+    }
+
+    @Test
+    void keepsACommandThatIsOutOfRetriesUntilANewOneNeedsItsPlace() {
+        propose(session, MAX_UNACKNOWLEDGED);
         inFlight.removeFirst().reply().completeExceptionally(unknown());
+        replyToAll();
+        assertThat(session.unresolved()).containsOnlyKeys(1L);
 
-        assertOverloaded(queued);
-        assertOverloaded(session.propose(bytes("later")));
+        CompletableFuture<Applied> later = session.propose(bytes("later"));
+        replyToAll();
+
+        assertThat(later).isCompleted();
+        assertThat(session.unresolved()).isEmpty();
+    }
+
+    @Test
+    void sendsNoQueuedCommandThatWouldMissItsDeadline() {
+        CompletableFuture<Applied> patient = queueOne(session).orTimeout(1, TimeUnit.DAYS);
+        var _ = session.propose(bytes("hurried")).orTimeout(0, TimeUnit.SECONDS);
+
+        replyToAll();
+
+        assertThat(patient).isCompleted();
+        assertThat(cluster.ran).doesNotContain("hurried");
     }
 
     @Test
@@ -560,7 +593,7 @@ class SessionQueueTest {
 
     @Test
     void sharesItsNodesBudgetWithStuckSessionsAndKeepsAPartOfIt() {
-        SessionQueues node = limits(Duration.ZERO, 800 * OpenCommands.QUEUED_OVERHEAD_BYTES);
+        SessionQueues node = limits(Duration.ZERO, 800 * SessionQueues.COMMAND_OVERHEAD_BYTES);
 
         List<Integer> queued = IntStream.range(0, 4)
                 .mapToObj(i -> fill(openAt(node, SessionRetry.never())))
@@ -573,8 +606,8 @@ class SessionQueueTest {
 
     @Test
     void takesItsQueuedBytesAlongToAnotherNode() {
-        SessionQueues first = limits(Duration.ZERO, 800 * OpenCommands.QUEUED_OVERHEAD_BYTES);
-        SessionQueues second = limits(Duration.ZERO, 800 * OpenCommands.QUEUED_OVERHEAD_BYTES);
+        SessionQueues first = limits(Duration.ZERO, 800 * SessionQueues.COMMAND_OVERHEAD_BYTES);
+        SessionQueues second = limits(Duration.ZERO, 800 * SessionQueues.COMMAND_OVERHEAD_BYTES);
         RaftSession moving = openAt(first, SessionRetry.never());
         assertThat(fill(moving)).isEqualTo(800);
 

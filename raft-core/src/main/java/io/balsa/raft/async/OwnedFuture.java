@@ -55,6 +55,7 @@ public class OwnedFuture<T extends @Nullable Object> extends CompletableFuture<T
     }
 
     private @Nullable FutureOwner owner; // a stale value only misses a refusal
+    private volatile @Nullable Deadline deadline;
 
     /** A new future that the caller completes from a callback of the source. */
     public static <T extends @Nullable Object> OwnedFuture<T> after(CompletableFuture<?> source) {
@@ -118,8 +119,23 @@ public class OwnedFuture<T extends @Nullable Object> extends CompletableFuture<T
 
     @Override
     public final CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
+        setDeadline(Deadline.of(unit.toNanos(timeout)));
         disown();
         return super.orTimeout(timeout, unit);
+    }
+
+    void setDeadline(Deadline next) {
+        deadline = next;
+    }
+
+    final @Nullable Deadline deadline() {
+        return deadline;
+    }
+
+    /** Whether a command that entered the log now would give its result too late for this future's {@code orTimeout}. */
+    public final boolean missesDeadline() {
+        Deadline own = deadline;
+        return own != null && own.hasPassed();
     }
 
     @Override

@@ -13,6 +13,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionQueues {
 
+    /** The limit of one session, which is about a node's default {@code maxPendingBytes}. */
+    public static final int MAX_SESSION_BYTES =
+            (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+    /** The heap that a queued command needs for its future, its callback and its entries in the collections. */
+    public static final int COMMAND_OVERHEAD_BYTES = 256;
+
     /** The test for a command whose wait has no limit. */
     public static final BooleanSupplier NEVER_LATE = () -> false;
 

@@ -4,8 +4,8 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SessionChannel;
-import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.async.PollingWatch;
+import io.balsa.raft.async.RelayFuture;
 import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.NodeParts;
@@ -25,6 +25,7 @@ import io.balsa.raft.storage.EntryKind;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -66,6 +67,13 @@ record NodeRequests(
 
     private Proposal remote(byte[] request, Patience patience) {
         return Proposal.remote(request, patience, clock.nanoTime());
+    }
+
+    CompletableFuture<OptionalLong> sessionExpiry(long session) {
+        return lifecycle.ask(node -> submitRead(
+                ReadPolicy.LINEARIZABLE,
+                0,
+                (_, _) -> node.replica.state.replicated.sessions().expiryOf(session)));
     }
 
     <T> CompletableFuture<T> read(ReadPolicy policy, long minIndex, Supplier<T> query) {
@@ -142,7 +150,7 @@ record NodeRequests(
     /** Unlike {@code thenApply}, does not wrap a failure in a {@code CompletionException}. */
     static <T, R extends @Nullable Object> CompletableFuture<R> map(
             CompletableFuture<T> source, Function<T, R> mapping) {
-        CompletableFuture<R> result = OwnedFuture.after(source);
+        CompletableFuture<R> result = RelayFuture.of(source);
         var _ = source.handle((value, cause) ->
                 cause == null ? result.complete(mapping.apply(value)) : result.completeExceptionally(cause));
         return result;

@@ -14,6 +14,7 @@ import io.balsa.raft.runtime.telemetry.StateMeter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -53,6 +54,11 @@ record OwnDoor(NodeRequests direct, NodeReports reports) implements NodeDoor {
     @Override
     public CompletableFuture<SkipOutcome> skip(long index, boolean isForced) {
         return direct.lifecycle().ask(node -> node.skip(index, isForced));
+    }
+
+    @Override
+    public CompletableFuture<OptionalLong> sessionExpiry(long session) {
+        return direct.sessionExpiry(session);
     }
 
     @Override

@@ -5,10 +5,15 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The channel to a node in this process. */
-record NodeChannel(RaftNode node, Function<byte[], CompletableFuture<Applied>> proposer) implements ServiceChannel {
+record NodeChannel(
+        RaftNode node,
+        Function<byte[], CompletableFuture<Applied>> proposer,
+        BiFunction<ReadPolicy, byte[], CompletableFuture<byte[]>> reader)
+        implements ServiceChannel {
 
     @Override
     public CompletableFuture<Applied> propose(byte[] command) {
@@ -17,7 +22,7 @@ record NodeChannel(RaftNode node, Function<byte[], CompletableFuture<Applied>> p
 
     @Override
     public CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query) {
-        return node.query(policy, query);
+        return reader.apply(policy, query);
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.balsa.raft.typed;
 
+import io.balsa.raft.LeadershipListener;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftSession;
+import io.balsa.raft.SessionRetry;
 import java.util.Objects;
 import java.util.function.BiFunction;
 
@@ -55,12 +57,58 @@ public record Protocol<C, R, Q, A>(Codec<C> commands, Codec<R> results, Codec<Q>
 
     /** A client of a node in this process. Like {@link RaftNode#propose}, it never retries. */
     public TypedClient<C, R, Q, A> client(RaftNode node) {
-        return client(new NodeChannel(node, node::propose));
+        return client(new NodeChannel(node, node::propose, node::query));
     }
 
     /** A client whose {@link TypedClient#propose} retries through a session. Other requests go directly to the node. */
     public TypedClient<C, R, Q, A> client(RaftNode node, RaftSession session) {
-        return client(new NodeChannel(Objects.requireNonNull(node, "node"), session::propose));
+        return client(new NodeChannel(Objects.requireNonNull(node, "node"), session::propose, node::query));
+    }
+
+    /**
+     * A client of a node in this process that retries each request for about 30 seconds, and applies a command at most once. It needs no
+     * leader yet, and outlasts any outage. Create one for each node, share it between threads, and set {@code forwardProposals}.
+     *
+     * <p>If the retries end after a command may have been applied, it fails with {@link io.balsa.raft.OutcomeUnknownException}. Queueing and
+     * deadlines are those of a {@link RaftSession}.
+     */
+    public TypedClient<C, R, Q, A> retryingClient(RaftNode node) {
+        var requests = new RetryingRequests(Objects.requireNonNull(node, "node"), SessionRetry.backoff());
+        return client(new NodeChannel(node, requests::propose, requests::read));
+    }
+
+    /**
+     * Repeats a job on a virtual thread while this node leads, once it has applied the commands of earlier terms.
+     *
+     * <p>The end of the leadership, of the node or of the registration interrupts the job, and it does not run again in that term. A later
+     * term's job on this node waits for its return. Another node's job may overlap with it, so effects happen at least once: give their
+     * receiver the term and an idempotency key.
+     *
+     * <p>After an exception, the job runs again in 100 ms to 5 s. From its second failure in a row until its next success, health reports
+     * {@link io.balsa.raft.RaftHealth.Kind#TASK_FAILING}.
+     */
+    public LeadershipListener.Registration whileLeading(RaftNode node, LeaderJob<C, R, Q, A> job) {
+        return node.onLeadership(new LeaderLoop<>(this, node, Objects.requireNonNull(job, "job")));
+    }
+
+    /**
+     * Work that only the leader does; see {@link #whileLeading}.
+     *
+     * @param <C> commands
+     * @param <R> results of commands
+     * @param <Q> queries
+     * @param <A> results of queries
+     */
+    @FunctionalInterface
+    public interface LeaderJob<C, R, Q, A> {
+
+        /**
+         * Waits for some work, does it and records it. It must block while there is none.
+         *
+         * @param client its commands are appended in this term or not at all, and are never retried
+         * @param term the fencing token for other systems
+         */
+        void runOnce(TypedClient<C, R, Q, A> client, long term) throws Exception;
     }
 
     /** A client of a remote group, a test cluster or any other channel. */

@@ -30,6 +30,7 @@ public final class LibraryVersions {
             new Library("raft-transport-http", "io/balsa/raft/transport/http/HttpTransport.class"),
             new Library("raft-testkit", "io/balsa/raft/testkit/Simulation.class"),
             new Library("raft-remote", "io/balsa/raft/remote/RaftClient.class"),
+            new Library("raft-server", "io/balsa/raft/server/RaftServer.class"),
             new Library("raft-cli", "io/balsa/raft/cli/MainCommand.class"),
             new Library("raft-jackson", "io/balsa/raft/jackson/JacksonCodec.class"),
             new Library("raft-micrometer", "io/balsa/raft/micrometer/RaftMeterBinder.class"),

@@ -15,6 +15,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftSession;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
@@ -28,6 +29,8 @@ import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.Patience;
 import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.typed.Codec;
+import io.balsa.raft.typed.Protocol;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -38,6 +41,9 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -91,6 +97,34 @@ class OverloadTest {
         assertAllSucceededInOrder();
         assertThat(cluster.node(leader).status().term()).isEqualTo(term);
         assertThat(cluster.node(leader).health().problems()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "typed client", "session"})
+    void aCommandThatWouldMissItsDeadlineStaysOutOfTheLog(String route) {
+        start(SteppedNode.config());
+        RaftNode node = cluster.node(leader);
+        CompletableFuture<RaftSession> session = RaftSession.open(node.sessions());
+        run(200, 0);
+        Codec<byte[]> raw = Codec.of(bytes -> bytes, bytes -> bytes);
+        var protocol = new Protocol<>(raw, raw, raw, raw);
+        Function<byte[], CompletableFuture<?>> caller = switch (route) {
+            case "node" -> node::propose;
+            case "session" -> protocol.client(node, session.join())::propose;
+            default -> protocol.client(node)::propose;
+        };
+        long lastIndex = node.status().lastIndex();
+
+        propose(leader, 300);
+        var _ = caller.apply(new byte[1]).orTimeout(0, TimeUnit.SECONDS);
+        CompletableFuture<?> patient = caller.apply(new byte[1]).orTimeout(1, TimeUnit.DAYS);
+        CompletableFuture<?> shared = caller.apply(new byte[1]);
+        var _ = shared.thenApply(result -> result).orTimeout(0, TimeUnit.SECONDS);
+        run(4000, 0);
+
+        assertAllSucceededInOrder();
+        assertThat(List.of(patient, shared)).allMatch(future -> future.state() == Future.State.SUCCESS);
+        assertThat(node.status().lastIndex()).isEqualTo(lastIndex + 302);
     }
 
     @Test

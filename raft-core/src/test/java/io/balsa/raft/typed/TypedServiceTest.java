@@ -102,7 +102,9 @@ final class TypedServiceTest {
     void cancellationReachesTheRequest() {
         CompletableFuture<Applied> request = new CompletableFuture<>();
 
-        PROTOCOL.client(new NodeChannel(node, command -> request)).propose(1L).cancel(false);
+        PROTOCOL.client(new NodeChannel(node, command -> request, node::query))
+                .propose(1L)
+                .cancel(false);
 
         assertThat(request).isCancelled();
     }

@@ -38,6 +38,25 @@ public final class Page {
                 .toList();
     }
 
+    /** Returns the page's blocks in this language, as they are written. */
+    public List<String> blocks(String language) {
+        return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
+                .matcher(text)
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+    }
+
+    /** Returns the one Java block that contains this text. */
+    public String program(String text) {
+        List<String> found =
+                blocks("java").stream().filter(block -> block.contains(text)).toList();
+        if (found.size() != 1) {
+            throw new AssertionError(found.size() + " blocks contain " + text);
+        }
+        return found.getFirst();
+    }
+
     private static String unfenced(String block) {
         return words(block.substring("```java".length(), block.length() - "```".length()));
     }

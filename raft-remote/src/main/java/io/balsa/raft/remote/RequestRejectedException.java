@@ -1,9 +1,11 @@
 package io.balsa.raft.remote;
 
+import io.balsa.raft.async.Rejection;
 import java.util.Objects;
 
 /** A remote request was rejected for a reason that retrying does not fix. It took no effect. */
-public final class RequestRejectedException extends RuntimeException {
+@SuppressWarnings("exports") // the interface has no member
+public final class RequestRejectedException extends RuntimeException implements Rejection {
 
     private static final long serialVersionUID = 1L;
 

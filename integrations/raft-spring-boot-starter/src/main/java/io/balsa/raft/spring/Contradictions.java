@@ -5,6 +5,7 @@ import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.remote.setting.NodeSettings;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.transport.Transport;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ final class Contradictions {
         this.beans = beans;
     }
 
-    static void checkHost(RaftProperties.Node node, ListableBeanFactory beans) {
+    static void checkHost(RaftProperties.Node node, NodeSettings settings, ListableBeanFactory beans) {
         Contradictions check = new Contradictions(beans);
         if (!node.members().isEmpty()) {
             check.found.add("balsa.node.members: set balsa.peers.listen, and name the members when you create a group");
@@ -36,22 +37,22 @@ final class Contradictions {
         if (!node.learners().isEmpty()) {
             check.found.add("balsa.node.learners: add learners to each group");
         }
-        if (!beans.getBean(PriorityProperties.class).priorities().isEmpty()) {
-            check.found.add(PriorityProperties.NAME + ": set the priorities in each group");
+        if (!node.priorities().isEmpty()) {
+            check.found.add("balsa.node.priorities: set the priorities in each group");
         }
         if (node.join()) {
             check.found.add("balsa.node.join: use `balsa group join` or RaftHost.join");
         }
-        if (!node.addressOverrides().isEmpty()) {
+        if (!settings.settings().section("node.address-overrides").isEmpty()) {
             check.found.add("balsa.node.address-overrides: change the address in each group");
         }
         if (node.rebuildState()) {
             check.found.add("balsa.node.rebuild-state: call rebuildState in the GroupSetup");
         }
-        if (beans.getBean(WitnessProperties.class).witness()) {
-            check.found.add(WitnessProperties.NAME + ": a host treats all voters alike, so run a full replica");
+        if (node.witness()) {
+            check.found.add("balsa.node.witness: a host treats all voters alike, so run a full replica");
         }
-        if (node.selfManaged().isSet()) {
+        if (settings.isSelfManaged()) {
             check.found.add("balsa.node.self-managed: " + NO_POLICY);
         }
         check.refuseBeans(MembershipPolicy.class, NO_POLICY);

@@ -1,16 +1,13 @@
 package io.balsa.raft.spring;
 
-import static io.balsa.raft.spring.RaftProperties.required;
-
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.remote.setting.NodeSettings;
 import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.storage.file.SharedFileStorage;
-import io.balsa.raft.text.DataPath;
 import io.balsa.raft.transport.Transport;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -46,13 +43,12 @@ final class HostConfiguration {
     }
 
     private final RaftProperties properties;
-    private final BuilderSettings settings;
+    private final NodeSettings settings;
 
     HostConfiguration(RaftProperties properties, Environment environment, ListableBeanFactory beans) {
-        Variables variables = new Variables(environment);
-        Contradictions.checkHost(properties.node().completedBy(variables), beans);
         this.properties = properties;
-        settings = new BuilderSettings(variables);
+        settings = BoundSettings.of(properties, environment);
+        Contradictions.checkHost(properties.node(), settings, beans);
     }
 
     static boolean isActive(ListableBeanFactory beans) {
@@ -67,13 +63,13 @@ final class HostConfiguration {
             HostStorage storage,
             ObjectProvider<RaftHostCustomizer> customizers) {
         RaftHost.Builder builder = RaftHost.builder()
-                .cluster(required("cluster", properties.cluster()))
-                .id(required("node.id", properties.node().id()))
+                .cluster(settings.cluster())
+                .id(settings.id())
                 .config(config)
                 .transport(transport)
                 .storage(storage);
         setups.forEach(builder::groups);
-        if (properties.node().explicitBootstrap()) {
+        if (settings.isBootstrapExplicit().orElse(false)) {
             builder.explicitBootstrap();
         }
         RaftProperties.Sharding limits = properties.sharding();
@@ -93,10 +89,8 @@ final class HostConfiguration {
     @Bean(destroyMethod = "") // the host closes it
     @ConditionalOnMissingBean(HostStorage.class)
     SharedFileStorage raftHostStorage() {
-        Path data = DataPath.check(
-                "balsa.node.data",
-                Path.of(required("node.data", properties.node().data())));
-        return settings.apply("balsa.storage", properties.storage(), SharedFileStorage.builder(new NioDisk(data)))
+        return settings.settings()
+                .applyTo(SharedFileStorage.builder(new NioDisk(settings.data())), "storage")
                 .build();
     }
 }

@@ -44,7 +44,7 @@ final class MixedSpellings {
                 : Stream.of(prefix);
     }
 
-    private static String kebabCase(RecordComponent part) {
+    static String kebabCase(RecordComponent part) {
         return part.getName().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT);
     }
 

@@ -23,13 +23,7 @@ import org.springframework.core.env.Environment;
 
 /** Binds the {@code balsa.*} properties to their records. */
 @Configuration(proxyBeanMethods = false)
-@EnableConfigurationProperties({
-    RaftProperties.class,
-    PriorityProperties.class,
-    WitnessProperties.class,
-    LockProperties.class,
-    InMemoryProperties.class
-})
+@EnableConfigurationProperties({RaftProperties.class, LockProperties.class, InMemoryProperties.class})
 final class PropertiesConfiguration {
 
     private static final ConfigurationPropertyName NODE = ConfigurationPropertyName.of("balsa.node");
@@ -48,8 +42,6 @@ final class PropertiesConfiguration {
 
         private final Environment environment;
         private final List<ConfigurationPropertyName> skipped = new ArrayList<>(List.of(
-                ConfigurationPropertyName.of(PriorityProperties.NAME),
-                ConfigurationPropertyName.of(WitnessProperties.NAME),
                 ConfigurationPropertyName.of(LockProperties.PREFIX),
                 ConfigurationPropertyName.of(InMemoryProperties.PREFIX)));
 

@@ -5,9 +5,7 @@ import io.balsa.raft.text.Lists;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -43,9 +41,12 @@ record RaftProperties(
      * @param data Data directory.
      * @param members Peer addresses of the initial voters, by id.
      * @param learners Peer addresses of the initial learners, by id.
+     * @param priorities Election priorities of the initial members, by id.
      * @param addressOverrides Peer addresses to use instead of the replicated ones, by id.
      * @param join Whether to wait to be added to the members' cluster instead of bootstrapping.
      * @param explicitBootstrap Whether a new cluster or group waits for an operator to bootstrap it.
+     * @param automaticBootstrap Whether empty voters start a cluster by themselves, even beyond loopback.
+     * @param witness Whether this node is a witness, which votes and stores the log, but runs no state machine.
      * @param rebuildState Whether to rebuild a durable state machine at this start.
      * @param coordination Whether this node runs coordination, and provides a Coordinator.
      * @param selfManaged Self-managed membership, which any of its properties turns on.
@@ -55,46 +56,15 @@ record RaftProperties(
             @Nullable String data,
             @DefaultValue Map<Long, String> members,
             @DefaultValue Map<Long, String> learners,
+            @DefaultValue Map<Long, Integer> priorities,
             @DefaultValue Map<Long, String> addressOverrides,
             boolean join,
-            boolean explicitBootstrap,
+            @Nullable Boolean explicitBootstrap,
+            @Nullable Boolean automaticBootstrap,
+            boolean witness,
             boolean rebuildState,
             boolean coordination,
-            @DefaultValue SelfManaged selfManaged) {
-
-        Node completedBy(Variables variables) {
-            Map<Long, String> overrides = variables.complete("balsa.node.address-overrides", addressOverrides);
-            return new Node(
-                    id,
-                    data,
-                    members,
-                    learners,
-                    overrides,
-                    join,
-                    explicitBootstrap,
-                    rebuildState,
-                    coordination,
-                    selfManaged);
-        }
-
-        /** This node as the only member of a new cluster. It never rebuilds, which would clear the application's database. */
-        Node alone() {
-            long self = Objects.requireNonNullElse(id, 1L);
-            Map<Long, String> only = Map.of(self, "in-memory");
-            SelfManaged off = new SelfManaged(null, null, null, null);
-            return new Node(self, null, only, Map.of(), Map.of(), false, false, false, coordination, off);
-        }
-
-        @Nullable
-        String ownAddress() {
-            Long self = required("node.id", id);
-            return Stream.of(addressOverrides, members, learners)
-                    .map(addresses -> addresses.get(self))
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElse(selfManaged.address());
-        }
-    }
+            @DefaultValue SelfManaged selfManaged) {}
 
     /**
      * Self-managed membership.
@@ -108,16 +78,7 @@ record RaftProperties(
             @Nullable String address,
             @Nullable Integer voters,
             @Nullable String replaceAfter,
-            @Nullable String removeAfter) {
-
-        boolean isSet() {
-            return address != null || describesPolicy();
-        }
-
-        boolean describesPolicy() {
-            return voters != null || replaceAfter != null || removeAfter != null;
-        }
-    }
+            @Nullable String removeAfter) {}
 
     /**
      * The limits of a host.
@@ -144,12 +105,18 @@ record RaftProperties(
      * @param listen Address to bind. Defaults to this node's member address. Required for a host.
      * @param secretFile File with the secret from which the nodes derive mutual TLS.
      * @param sslBundle SSL bundle with this node's certificate and the cluster's CA.
+     * @param certificate PEM file with this node's certificate.
+     * @param key PEM file with that certificate's private key.
+     * @param authorities PEM file with the cluster's CA.
      * @param plaintext Whether to accept peers on other machines without TLS.
      */
     record Peers(
             @Nullable String listen,
             @Nullable String secretFile,
             @Nullable String sslBundle,
+            @Nullable String certificate,
+            @Nullable String key,
+            @Nullable String authorities,
             boolean plaintext) {}
 
     /**
@@ -162,6 +129,9 @@ record RaftProperties(
      * @param backupDirectory Where a backup is staged until it is downloaded. Defaults to the JVM's temporary directory.
      * @param accessFile File that grants rights to tokens and certificates.
      * @param sslBundle SSL bundle with the server certificate and the clients' CA.
+     * @param certificate PEM file with the server certificate.
+     * @param key PEM file with that certificate's private key.
+     * @param authorities PEM file with the clients' CA.
      * @param plaintext Whether to serve other machines without TLS.
      */
     record Server(
@@ -172,13 +142,10 @@ record RaftProperties(
             @Nullable String backupDirectory,
             @Nullable String accessFile,
             @Nullable String sslBundle,
-            boolean plaintext) {
-
-        /** The same routes on a free loopback port, without the deployment's files. */
-        Server onLoopback() {
-            return new Server("127.0.0.1:0", null, admin, livePage, null, null, null, false);
-        }
-    }
+            @Nullable String certificate,
+            @Nullable String key,
+            @Nullable String authorities,
+            boolean plaintext) {}
 
     /**
      * The remote client.

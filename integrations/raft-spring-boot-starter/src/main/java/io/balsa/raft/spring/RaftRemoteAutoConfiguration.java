@@ -7,10 +7,9 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.remote.http.AccessControl;
+import io.balsa.raft.remote.setting.NodeSettings;
 import io.balsa.raft.text.Sizes;
 import io.balsa.raft.transport.http.HttpTransport;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +21,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 
 /** Creates an endpoint from the {@code balsa.endpoint} properties and a client from {@code balsa.client}, if they are set. */
 @AutoConfiguration(after = RaftNodeAutoConfiguration.class)
@@ -45,34 +45,22 @@ public final class RaftRemoteAutoConfiguration {
     @Conditional(SectionCondition.OnEndpoint.class)
     @ConditionalOnMissingBean
     RaftEndpoint raftEndpoint(
+            Environment environment,
             ObjectProvider<RaftNode> nodes,
             ObjectProvider<RaftHost> hosts,
             ObjectProvider<HttpTransport> transport,
-            ObjectProvider<RaftEndpointCustomizer> customizers)
-            throws IOException {
-        RaftProperties.Server endpoint = inMemory ? properties.endpoint().onLoopback() : properties.endpoint();
+            ObjectProvider<RaftEndpointCustomizer> customizers) {
         RaftNode node = nodes.getIfAvailable();
         RaftEndpoint.Builder builder = node != null
                 ? RaftEndpoint.builder(node)
                 : RaftEndpoint.builder(required("node", hosts.getIfAvailable()));
-        builder.listen(required("endpoint.listen", endpoint.listen()));
+        NodeSettings settings = BoundSettings.of(properties, environment);
+        settings.applyTo(builder, AccessControl.builder());
         transport.ifUnique(http -> builder.links(http::links));
-        Optional.ofNullable(endpoint.advertise()).ifPresent(builder::advertise);
-        Optional.ofNullable(endpoint.backupDirectory()).map(Path::of).ifPresent(builder::backupDirectory);
-        sslContext(endpoint.sslBundle()).ifPresent(builder::tls);
-        if (endpoint.accessFile() != null) {
-            builder.access(
-                    AccessControl.builder().file(Path.of(endpoint.accessFile())).build());
-        }
-        if (endpoint.plaintext()) {
-            builder.plaintext();
-        }
-        if (endpoint.admin()) {
-            builder.admin();
-        }
-        if (endpoint.livePage()) {
-            builder.livePage();
-        }
+        settings.settings()
+                .text("endpoint.ssl-bundle")
+                .flatMap(this::sslContext)
+                .ifPresent(builder::tls);
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         return builder.start();
     }

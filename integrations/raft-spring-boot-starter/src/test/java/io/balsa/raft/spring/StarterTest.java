@@ -161,7 +161,7 @@ class StarterTest {
                         "balsa.config.max-command-bytes=64KiB",
                         "balsa.config.lease-reads=on",
                         "balsa.config.idle-strategy=park",
-                        "balsa.snapshots.every-entries=50k")
+                        "balsa.snapshots.every-entries=51_200")
                 .withBean(RaftNodeCustomizer.class, () -> builder -> builder.cluster("custom"))
                 .withClassLoader(
                         new FilteredClassLoader("org.springframework.boot.health", "org.springframework.boot.actuate"))

@@ -64,6 +64,9 @@ public final class WitnessCommand extends Subcommand {
     @Option(names = "--explicit-bootstrap", description = "Give this if the other initial members have it.")
     private boolean explicitBootstrap;
 
+    @Option(names = "--automatic-bootstrap", description = "Give this if the other initial members have it.")
+    private boolean automaticBootstrap;
+
     @Option(names = "--events", paramLabel = "FILE", description = "Write a JSON event log to this file.")
     private @Nullable Path events;
 
@@ -117,6 +120,8 @@ public final class WitnessCommand extends Subcommand {
         }
         if (explicitBootstrap) {
             node.explicitBootstrap();
+        } else if (automaticBootstrap) {
+            node.automaticBootstrap();
         }
         return join ? node.join() : node;
     }

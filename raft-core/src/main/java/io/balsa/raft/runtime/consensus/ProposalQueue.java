@@ -205,7 +205,7 @@ public final class ProposalQueue {
     private String describeLimit() {
         return TimeUnit.NANOSECONDS.toMillis(limitNanos())
                 + (hasLimit() ? " ms (maxQueueDelay)" : " ms (the limit for remote clients)")
-                + " or a remote client's timeout";
+                + " or the caller's timeout";
     }
 
     /** How long the oldest proposal has waited. */
@@ -237,7 +237,9 @@ public final class ProposalQueue {
         String effect;
         if (delayNanos >= lagNanos) {
             effect = size + " commands have waited for up to " + TimeUnit.NANOSECONDS.toMillis(delayNanos) + " ms"
-                    + (hasLimit() ? "" : "; set maxQueueDelay to refuse those that cannot start in time");
+                    + (hasLimit()
+                            ? ""
+                            : "; set maxQueueDelay, or orTimeout on their futures, to refuse those that cannot start in time");
         } else if (isRefusing()) {
             effect = "those that cannot start within " + describeLimit() + " are refused";
         } else {

@@ -15,6 +15,7 @@ import io.balsa.raft.runtime.telemetry.StateMeter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -57,6 +58,9 @@ public interface NodeDoor {
      * without {@code maxQueueDelay}. A wrapper sees it in {@link RaftNode#sessions}.
      */
     CompletableFuture<byte[]> proposeRemote(byte[] request, Patience patience, DeferredWakeups wakeups);
+
+    /** Reads linearizably the expiry with which a session was opened; empty if the group has no such session. */
+    CompletableFuture<OptionalLong> sessionExpiry(long session);
 
     /** See {@link RaftNode#read(ReadPolicy, long, Supplier)}. */
     <T> CompletableFuture<T> read(ReadPolicy policy, long minIndex, Supplier<T> query);

@@ -13,6 +13,7 @@ import io.balsa.raft.runtime.telemetry.StateMeter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -101,6 +102,13 @@ record WrapperDoor(RaftNode wrapper) implements NodeDoor {
         return behind().map(node -> node.skip(index, isForced))
                 .orElseThrow(() ->
                         new UnsupportedOperationException(wrapper.getClass().getName() + " cannot skip an entry"));
+    }
+
+    @Override
+    public CompletableFuture<OptionalLong> sessionExpiry(long session) {
+        return behind().map(node -> node.sessionExpiry(session))
+                .orElseThrow(() -> new UnsupportedOperationException(
+                        "permit needs " + wrapper.getClass().getName() + " to forward identity() to its node"));
     }
 
     @Override

@@ -47,6 +47,14 @@ public record NewAddresses(boolean apply) {
         return List.copyOf(problems);
     }
 
+    /** Whether a member's host is neither {@code localhost} nor a loopback IP. No name is resolved. */
+    public boolean leaveLoopback(Collection<Member> members) {
+        return apply
+                && members.stream()
+                        .filter(member -> Endpoint.tryParse(member.address()).isPresent())
+                        .anyMatch(member -> !socketOf(member).matches("(127(\\.\\d+){3}|(0:){7}1):\\d+"));
+    }
+
     /** Whether a node that states its own address has a member's id at another address, or its address under another id. */
     public boolean contradicts(Member stated, Member member) {
         if (stated.id().equals(member.id())) {

@@ -78,7 +78,7 @@ public class Proposal {
 
     /** Whether the caller would have given up before the result, if the proposal were appended at this time. */
     public boolean isTooLateAt(long nanos) {
-        return false;
+        return future.missesDeadline(); // a local proposal is asked only about the present
     }
 
     /** Whether a refusal would be retried by a client whose callers have waited for less than the limit. */

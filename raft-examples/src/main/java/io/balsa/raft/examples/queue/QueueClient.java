@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.queue;
 
+import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.examples.queue.Jobs.Cancel;
 import io.balsa.raft.examples.queue.Jobs.Change;
@@ -17,7 +18,6 @@ import io.balsa.raft.typed.TypedClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -29,7 +29,7 @@ final class QueueClient {
     private static final Map<String, Integer> ARGUMENTS =
             Map.of("submit", 6, "cancel", 4, "count", 3, "work", 3, "parked", 3, "retry", 4);
 
-    public static void main(String[] args) throws IOException {
+    public static void main(String[] args) throws IOException, InterruptedException {
         String token = System.getenv("BALSA_TOKEN");
         if (token == null || args.length < 3 || args.length != ARGUMENTS.getOrDefault(args[2], 0)) {
             System.err.println("Usage: BALSA_TOKEN=... QueueClient URLS AUTHORITIES"
@@ -42,23 +42,22 @@ final class QueueClient {
             switch (args[2]) {
                 case "submit" ->
                     print(
-                            queue.propose(new Submit(args[3], args[4], Integer.parseInt(args[5])))
-                                    .join(),
+                            queue.call(new Submit(args[3], args[4], Integer.parseInt(args[5]))),
                             "the id is in use, or the queue is full");
-                case "cancel" -> print(queue.propose(new Cancel(args[3])).join(), "no unfinished job has this id");
+                case "cancel" -> print(queue.call(new Cancel(args[3])), "no unfinished job has this id");
                 case "count" ->
                     queue.follow(Table.JOBS, rows -> System.out.println(rows.count() + " unfinished"))
                             .join();
                 case "parked" -> {
-                    Rows parked = queue.read(Table.PARKED).join();
+                    Rows parked = queue.ask(Table.PARKED);
                     System.out.println(parked.count() + " parked");
                     parked.first().forEach(System.out::println);
                 }
-                case "retry" -> print(queue.propose(new Retry(args[3])).join(), "no parked job has this id");
+                case "retry" -> print(queue.call(new Retry(args[3])), "no parked job has this id");
                 default -> work(queue);
             }
-        } catch (CompletionException | IllegalArgumentException e) {
-            System.err.println(Objects.requireNonNullElse(e.getCause(), e).getMessage());
+        } catch (RaftException | CompletionException | IllegalArgumentException e) {
+            System.err.println(e.getMessage());
             System.exit(1);
         }
     }
@@ -76,12 +75,13 @@ final class QueueClient {
         System.out.println(reply.job().orElseThrow(() -> new IllegalArgumentException(refusal)));
     }
 
-    private static void work(TypedClient<Change, Reply, Table, Rows> queue) {
+    private static void work(TypedClient<Change, Reply, Table, Rows> queue) throws InterruptedException {
         while (true) {
             try {
                 workOnce(queue, job -> System.out.println("Working on " + job.payload()));
-            } catch (CompletionException e) {
-                if (!(e.getCause() instanceof RaftException)) {
+            } catch (RaftException e) {
+                if (e instanceof ProposalRefusedException refused
+                        && !refused.reason().isRetryable()) {
                     throw e;
                 }
                 System.err.println(e.getMessage() + "; a claimed job returns when its lease ends");
@@ -90,11 +90,15 @@ final class QueueClient {
     }
 
     /** Waits for a job, runs it and returns it. Empty if another worker was faster, or the job was cancelled. */
-    static Optional<Job> workOnce(TypedClient<Change, Reply, Table, Rows> queue, Consumer<Job> task) {
-        queue.await(Table.READY, rows -> rows.count() > 0).join();
-        return queue.propose(new Claim(LEASE_MILLIS)).join().job().flatMap(job -> {
-            task.accept(job);
-            return queue.propose(new Complete(job.id(), job.attempt())).join().job();
-        });
+    static Optional<Job> workOnce(TypedClient<Change, Reply, Table, Rows> queue, Consumer<Job> task)
+            throws InterruptedException {
+        queue.ask(Table.READY, rows -> rows.count() > 0);
+        Optional<Job> claimed = queue.call(new Claim(LEASE_MILLIS)).job();
+        if (claimed.isEmpty()) {
+            return claimed;
+        }
+        Job job = claimed.get();
+        task.accept(job);
+        return queue.call(new Complete(job.id(), job.attempt())).job();
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.raft.examples.tutorial;
 import io.balsa.raft.jackson.JacksonCodec;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
+import io.balsa.raft.typed.Returns;
 import io.balsa.raft.typed.StateTable;
 import io.balsa.raft.typed.TypedStateMachine;
 import java.io.IOException;
@@ -11,12 +12,14 @@ import java.util.TreeMap;
 import tools.jackson.core.type.TypeReference;
 
 /** A shop's stock. A command returns whether it succeeded, and a query returns an item's count. */
-final class Stock extends TypedStateMachine<Stock.Change, Boolean, String, Long> {
+final class Stock extends TypedStateMachine<Stock.Change, Boolean, Stock.Count, Long> {
 
-    record Change(String item, int amount) {}
+    record Change(String item, int amount) implements Returns<Boolean> {}
 
-    static final Protocol<Change, Boolean, String, Long> PROTOCOL =
-            JacksonCodec.protocol(Change.class, Boolean.class, String.class, Long.class);
+    record Count(String item) implements Returns<Long> {}
+
+    static final Protocol<Change, Boolean, Count, Long> PROTOCOL =
+            JacksonCodec.protocol(Change.class, Boolean.class, Count.class, Long.class);
 
     private final StateTable<String, Long> counts =
             declareTable("counts", JacksonCodec.canonical(String.class), Codec.int64());
@@ -34,7 +37,7 @@ final class Stock extends TypedStateMachine<Stock.Change, Boolean, String, Long>
 
     @Override
     protected Boolean execute(Change change) {
-        long count = read(change.item()) + change.amount();
+        long count = counts.get(change.item()).orElse(0L) + change.amount();
         if (count < 0) {
             return false;
         }
@@ -43,8 +46,8 @@ final class Stock extends TypedStateMachine<Stock.Change, Boolean, String, Long>
     }
 
     @Override
-    protected Long read(String item) {
-        return counts.get(item).orElse(0L);
+    protected Long read(Count query) {
+        return counts.get(query.item()).orElse(0L);
     }
 
     // A new service needs nothing below. It reads the snapshots of releases in which this example kept a map.

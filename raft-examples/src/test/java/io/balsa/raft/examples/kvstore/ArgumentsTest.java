@@ -280,7 +280,7 @@ class ArgumentsTest {
                 id,
                 "c",
                 peers,
-                new ServerSettings.Startup(mode, /* explicitBootstrap= */ false),
+                new ServerSettings.Startup(mode, /* explicitBootstrap= */ false, /* automaticBootstrap= */ false),
                 new ServerSettings.Ports(
                         Endpoint.parse(listen), Endpoint.parse(http), new PeerSecurity(), new ClientSecurity()),
                 directory,

@@ -54,11 +54,12 @@ class LaterReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"../raft-examples/README.md", "operating/application.md"})
+    @ValueSource(strings = {"../raft-examples/README.md", "operating/application.md", "guides/server.md"})
     void pageShowsCompiledCode(String page) {
         String compiled = Page.words(Page.source("main", "queue/WorkQueue.java")
                 + Page.source("main", "queue/QueueServer.java")
                 + Page.source("main", "queue/QueueClient.java")
+                + Page.source("main", "queue/Outbox.java")
                 + Page.source("test", "tutorial/FailedDeliveryTest.java")
                 + Page.source("test", "queue/LaterReleasesTest.java"));
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.examples.queue.Jobs.Submit;
 import io.balsa.raft.examples.queue.Jobs.Table;
+import io.balsa.raft.server.RaftServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Scanner;
@@ -27,15 +28,13 @@ final class LoadedServer {
 
     public static void main(String[] args) throws IOException {
         int release = Integer.parseInt(args[2]);
-        var builder = RaftNode.builder()
-                .stateMachine(release == 1 ? new FirstWorkQueue() : new WorkQueue())
-                .applicationLevels(1, release == 1 ? 1 : 3);
-        new QueueServer(Path.of(args[0]), Long.parseLong(args[1])).run(builder, node -> {
+        try (var server = new RaftServer(Path.of(args[0]), Long.parseLong(args[1]))) {
+            server.node().applicationLevels(1, release == 1 ? 1 : 3);
+            RaftNode node = QueueServer.start(server, release == 1 ? new FirstWorkQueue() : new WorkQueue());
             node.snapshots().thresholds(SNAPSHOT_ENTRIES, 1 << 20, SNAPSHOT_ENTRIES / 4);
-            Thread load = new Thread(() -> load(node));
-            load.setDaemon(true);
-            load.start();
-        });
+            Thread.ofPlatform().daemon().start(() -> load(node));
+            node.terminated().join();
+        }
     }
 
     private static void load(RaftNode node) {

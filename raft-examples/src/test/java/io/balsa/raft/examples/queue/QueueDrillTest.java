@@ -95,6 +95,7 @@ class QueueDrillTest {
             parkAndRetry(queue);
         }
         assertThat(servers.metrics(1)).contains("raft_term");
+        assertThat(servers.events(1)).contains("\"node_started\"");
         assertThat(servers.printed("Failed ")).isEmpty();
     }
 
@@ -170,7 +171,7 @@ class QueueDrillTest {
     }
 
     /** The backup holds a job and a delivery, and the receiver sees a later term than the backup's. */
-    private void restore(TypedClient<Change, Reply, Table, Rows> queue) throws IOException {
+    private void restore(TypedClient<Change, Reply, Table, Rows> queue) throws IOException, InterruptedException {
         received.clear();
         receiverIsDown = true;
         queue.propose(new Submit("done", "", 0)).join();
@@ -200,7 +201,7 @@ class QueueDrillTest {
         servers.operate("verify").succeeded();
     }
 
-    private void parkAndRetry(TypedClient<Change, Reply, Table, Rows> queue) throws IOException {
+    private void parkAndRetry(TypedClient<Change, Reply, Table, Rows> queue) throws IOException, InterruptedException {
         servers.balsa("upgrade --application 3").succeeded();
         servers.client("submit bad payload 0").succeeded();
         for (int attempt = 1; attempt <= 5; attempt++) {

@@ -54,7 +54,10 @@ final class QueueProcesses implements AutoCloseable {
 
     /** Starts the shipped program on a new directory, with server 1 as the only initial member. */
     void startRestored(int id) throws IOException {
-        launch(id, settings(id).replace("data/", "restored/").replaceAll("member\\.[23].*", ""), QueueServer.class);
+        launch(
+                id,
+                settings(id).replace("data/", "restored/").replaceAll("balsa.node.members.[23].*", ""),
+                QueueServer.class);
     }
 
     private String settings(int id) throws IOException {
@@ -106,6 +109,10 @@ final class QueueProcesses implements AutoCloseable {
                 .filter(line -> line.startsWith(prefix))
                 .map(line -> line.substring(prefix.length()))
                 .toList();
+    }
+
+    String events(int id) throws IOException {
+        return Files.readString(folder.resolve("events-" + id + ".jsonl"));
     }
 
     String peerUrl(int id) {

@@ -55,8 +55,12 @@ final class RemoteLoad implements AutoCloseable {
     }
 
     private void work() {
-        while (!threads.isShutdown()) {
-            QueueClient.workOnce(client.typed(Jobs.PROTOCOL), job -> {}).ifPresent(completed::add);
+        try {
+            while (!threads.isShutdown()) {
+                QueueClient.workOnce(client.typed(Jobs.PROTOCOL), job -> {}).ifPresent(completed::add);
+            }
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
         }
     }
 

@@ -45,7 +45,7 @@ class WorkQueueTest {
     private final TypedClient<Change, Reply, Table, Rows> queue = Jobs.PROTOCOL.client(cluster);
 
     @Test
-    void workerGetsOnlyTheJobThatIsDue() {
+    void workerGetsOnlyTheJobThatIsDue() throws InterruptedException {
         run(new Submit("late", "", HOUR));
         run(new Submit("soon", "", 20));
 
@@ -119,7 +119,7 @@ class WorkQueueTest {
 
     @Test
     @Tag("long")
-    void outboxRepeatsARefusedDelivery() throws IOException {
+    void outboxRepeatsARefusedDelivery() throws IOException, InterruptedException {
         List<String> received = new CopyOnWriteArrayList<>();
         Receiver receiver = new Receiver(received::add);
         AtomicBoolean hasRefused = new AtomicBoolean();
@@ -132,7 +132,7 @@ class WorkQueueTest {
             }
         });
         try {
-            cluster.node(1).onLeadership(new Outbox(cluster.node(1), uriOf(server)));
+            Jobs.PROTOCOL.whileLeading(cluster.node(1), new Outbox(HttpClient.newHttpClient(), uriOf(server))::deliver);
 
             run(new Submit("a", "", 0));
             QueueClient.workOnce(queue, job -> {});

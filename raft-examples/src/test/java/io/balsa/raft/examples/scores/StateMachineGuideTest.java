@@ -1,6 +1,7 @@
 package io.balsa.raft.examples.scores;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.examples.Examples;
@@ -10,6 +11,7 @@ import io.balsa.raft.fixtures.InProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("StateMachineGuideTest: The guide to writing a state machine")
 class StateMachineGuideTest {
+
+    private static final Page PAGE = Page.read("guides/state-machine.md");
 
     @TempDir
     private Path folder;
@@ -34,11 +38,10 @@ class StateMachineGuideTest {
     @Test
     @DisplayName("shows whole programs, and fragments that a test runs")
     void matchesTheSources() {
-        List<String> programs =
-                List.of(source("main", "Scores"), source("main", "ScoreServer"), source("main", "ScoreClient"));
+        List<String> programs = List.of(source("main", "Scores"), Page.words(PAGE.program("RaftClient.of")));
         String fragments = source("test", "ScoresTest");
 
-        assertThat(Page.read("guides/state-machine.md").code())
+        assertThat(PAGE.code())
                 .containsAll(programs)
                 .allMatch(block -> programs.contains(block) || fragments.contains(block));
     }
@@ -51,19 +54,25 @@ class StateMachineGuideTest {
     @Test
     @DisplayName("runs three servers with TLS, which the operator's tool bootstraps and verifies")
     void runsThreeServers() throws IOException {
-        Files.writeString(folder.resolve("raft.secret"), "0123456789abcdef".repeat(4));
-        List<String> addresses =
-                Examples.freePorts(6).stream().map(port -> "127.0.0.1:" + port).toList();
-        String cluster = "http://" + String.join(",http://", addresses.subList(0, 3));
-        String peers = String.join(",", addresses.subList(3, 6));
+        String server = Page.read("start/tutorial.md").program("new RaftServer");
+        Files.writeString(
+                folder.resolve("ScoreServer.java"),
+                server.replace("Stock", "Scores").replace("stock", "scores"));
+        Files.writeString(folder.resolve("Scores.java"), PAGE.program("final class Scores "));
+        Files.writeString(folder.resolve("ScoreClient.java"), PAGE.program("RaftClient.of"));
+        List<String> addresses = Examples.writeSettings(
+                folder, "scores.properties", PAGE.blocks("properties").getFirst());
+        String cluster = "http://" + String.join(",http://", addresses);
         for (int id = 1; id <= 3; id++) {
-            servers.add(Examples.start(
-                    folder, ScoreServer.class.getName(), Integer.toString(id), addresses.get(id - 1), peers));
+            Path own = folder.resolve("server-" + id);
+            Files.writeString(own.resolve("raft.secret"), "0123456789abcdef".repeat(4));
+            servers.add(Examples.start(own, "../ScoreServer.java", Integer.toString(id)));
         }
-        servers.forEach(server -> server.awaitLines(1, "Serving"));
+        servers.forEach(each ->
+                await().atMost(Duration.ofMinutes(2)).until(() -> each.log().contains("this server is empty")));
 
         assertSucceeds("bootstrap", "--cluster", cluster);
-        try (ChildProcess client = Examples.start(folder, ScoreClient.class.getName(), addresses.get(0), "ada")) {
+        try (ChildProcess client = Examples.start(folder, "ScoreClient.java", addresses.get(0), "ada")) {
             assertThat(client.exitCode()).as(client::log).isZero();
             assertThat(client.output().lines()).containsExactly("1");
         }

@@ -7,11 +7,11 @@ import io.balsa.raft.jackson.JacksonCodec;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
+import io.balsa.raft.typed.Returns;
 import io.balsa.raft.typed.StateTable;
 import io.balsa.raft.typed.TypedClient;
 import io.balsa.raft.typed.TypedStateMachine;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -24,7 +24,7 @@ class FailedDeliveryTest {
 
     record Line(String item, long amount) {}
 
-    record Delivery(List<Line> lines) {}
+    record Delivery(List<Line> lines) implements Returns<Boolean> {}
 
     static final class Warehouse extends TypedStateMachine<Delivery, Boolean, String, Long> {
 
@@ -58,7 +58,7 @@ class FailedDeliveryTest {
     private final TypedClient<Delivery, Boolean, String, Long> stock = PROTOCOL.client(cluster);
 
     @Test
-    void failedDeliveryChangesNoCountAndStopsNoNode() {
+    void failedDeliveryChangesNoCountAndStopsNoNode() throws InterruptedException {
         deliver(new Delivery(List.of(new Line("pears", Long.MAX_VALUE))));
 
         String outcome = deliver(new Delivery(List.of(new Line("apples", 5), new Line("pears", 1))));
@@ -70,15 +70,12 @@ class FailedDeliveryTest {
                 .containsOnly(2L);
     }
 
-    private String deliver(Delivery delivery) {
+    private String deliver(Delivery delivery) throws InterruptedException {
         try {
-            stock.propose(delivery).join();
+            stock.call(delivery);
             return "delivered";
-        } catch (CompletionException e) {
-            if (e.getCause() != null && e.getCause().getCause() instanceof CommandFailedException failure) {
-                return "failed with code " + failure.code() + ": " + failure.getMessage();
-            }
-            throw e;
+        } catch (CommandFailedException failure) {
+            return "failed with code " + failure.code() + ": " + failure.getMessage();
         }
     }
 }

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import tools.jackson.core.type.TypeReference;
 
 /** Keeps the counts in the map until application level 2, and then moves a few to the table with each command. */
-final class GradualStock extends TypedStateMachine<Stock.Change, Boolean, String, Long> {
+final class GradualStock extends TypedStateMachine<Stock.Change, Boolean, Stock.Count, Long> {
 
     private final State<TreeMap<String, Long>> map = state(new TreeMap<>(), JacksonCodec.of(new TypeReference<>() {}));
     private final StateTable<String, Long> counts =
@@ -29,7 +29,11 @@ final class GradualStock extends TypedStateMachine<Stock.Change, Boolean, String
     }
 
     @Override
-    protected Long read(String item) {
+    protected Long read(Stock.Count query) {
+        return count(query.item());
+    }
+
+    long count(String item) {
         return counts.get(item).orElseGet(() -> map.get().getOrDefault(item, 0L));
     }
 
@@ -39,7 +43,7 @@ final class GradualStock extends TypedStateMachine<Stock.Change, Boolean, String
 
     @Override
     protected Boolean execute(Stock.Change change) {
-        long count = read(change.item()) + change.amount();
+        long count = count(change.item()) + change.amount();
         if (count < 0) {
             return false;
         }

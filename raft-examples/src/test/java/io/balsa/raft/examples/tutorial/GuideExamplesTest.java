@@ -95,7 +95,8 @@ class GuideExamplesTest {
 
         try (host) {
             var stock = Stock.PROTOCOL.client(shard);
-            await().ignoreExceptions().until(() -> stock.read("apples").join() == 0);
+            await().ignoreExceptions()
+                    .until(() -> stock.read(new Stock.Count("apples")).join() == 0);
         }
     }
 
@@ -106,18 +107,22 @@ class GuideExamplesTest {
         final RaftCluster<Stock> cluster = RaftCluster.of(1, Stock::new).customize(node -> node.cluster("stock"));
 
         @Test
-        void remoteClientAddsApples() {
+        void remoteClientAddsApples() throws InterruptedException {
             RaftNode node = cluster.node(cluster.leader());
 
             try (RaftEndpoint endpoint =
                             RaftEndpoint.builder(node).listen(address).admin().start();
                     RaftClient client = RaftClient.of("stock", endpoint.uri().toString())) {
                 var stock = client.typed(Stock.PROTOCOL);
-                stock.propose(new Stock.Change("apples", 5)).join();
-                System.out.println(stock.read("apples").join());
+                stock.call(new Stock.Change("apples", 5));
+                IO.println(stock.ask(new Stock.Count("apples")));
             }
 
-            assertThat(Stock.PROTOCOL.client(node).read("apples").join()).isEqualTo(5);
+            assertThat(Stock.PROTOCOL
+                            .client(node)
+                            .read(new Stock.Count("apples"))
+                            .join())
+                    .isEqualTo(5);
         }
 
         @Test
@@ -125,8 +130,8 @@ class GuideExamplesTest {
             var stock = Stock.PROTOCOL.client(cluster.node(cluster.leader()));
             List<Long> counts = new CopyOnWriteArrayList<>();
 
-            CompletableFuture<Long> enough = stock.await("apples", count -> count >= 5);
-            CompletableFuture<Void> following = stock.follow("apples", counts::add);
+            CompletableFuture<Long> enough = stock.await(new Stock.Count("apples"), count -> count >= 5);
+            CompletableFuture<Void> following = stock.follow(new Stock.Count("apples"), counts::add);
             await().until(() -> !counts.isEmpty());
             stock.propose(new Stock.Change("apples", 5)).join();
 

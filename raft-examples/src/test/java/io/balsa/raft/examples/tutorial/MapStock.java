@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import tools.jackson.core.type.TypeReference;
 
 /** The stock before its migration to a table. */
-final class MapStock extends TypedStateMachine<Stock.Change, Boolean, String, Long> {
+final class MapStock extends TypedStateMachine<Stock.Change, Boolean, Stock.Count, Long> {
 
     private final State<TreeMap<String, Long>> map = state(new TreeMap<>(), JacksonCodec.of(new TypeReference<>() {}));
 
@@ -16,7 +16,7 @@ final class MapStock extends TypedStateMachine<Stock.Change, Boolean, String, Lo
 
     @Override
     protected Boolean execute(Stock.Change change) {
-        long count = read(change.item()) + change.amount();
+        long count = count(change.item()) + change.amount();
         if (count < 0) {
             return false;
         }
@@ -25,7 +25,11 @@ final class MapStock extends TypedStateMachine<Stock.Change, Boolean, String, Lo
     }
 
     @Override
-    protected Long read(String item) {
+    protected Long read(Stock.Count query) {
+        return count(query.item());
+    }
+
+    long count(String item) {
         return map.get().getOrDefault(item, 0L);
     }
 }

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import tools.jackson.core.type.TypeReference;
 
 /** Keeps the counts in the map until application level 2, and in the table from then on. */
-final class MigratingStock extends TypedStateMachine<Stock.Change, Boolean, String, Long> {
+final class MigratingStock extends TypedStateMachine<Stock.Change, Boolean, Stock.Count, Long> {
 
     private final State<TreeMap<String, Long>> map = state(new TreeMap<>(), JacksonCodec.of(new TypeReference<>() {}));
     private final StateTable<String, Long> counts =
@@ -38,7 +38,7 @@ final class MigratingStock extends TypedStateMachine<Stock.Change, Boolean, Stri
 
     @Override
     protected Boolean execute(Stock.Change change) {
-        long count = read(change.item()) + change.amount();
+        long count = count(change.item()) + change.amount();
         if (count < 0) {
             return false;
         }
@@ -51,7 +51,11 @@ final class MigratingStock extends TypedStateMachine<Stock.Change, Boolean, Stri
     }
 
     @Override
-    protected Long read(String item) {
+    protected Long read(Stock.Count query) {
+        return count(query.item());
+    }
+
+    long count(String item) {
         return usesTable() ? counts.get(item).orElse(0L) : map.get().getOrDefault(item, 0L);
     }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.RaftSession;
 import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import org.junit.jupiter.api.Test;
@@ -20,14 +19,13 @@ class StockFragmentsTest {
             RaftCluster.of(3, Stock::new).config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
     @Test
-    void theSessionAddsTheApplesOnce() {
+    void retryingClientAddsTheApples() throws InterruptedException {
         RaftNode node = cluster.node(cluster.leader());
 
-        RaftSession session = RaftSession.open(node.sessions()).join();
-        var stock = Stock.PROTOCOL.client(node, session);
-        stock.propose(new Stock.Change("apples", 5)).join();
+        var stock = Stock.PROTOCOL.retryingClient(node);
+        stock.call(new Stock.Change("apples", 5));
 
-        assertEquals(5, stock.read("apples").join());
+        assertEquals(5, stock.ask(new Stock.Count("apples")));
     }
 
     @Test
@@ -42,14 +40,11 @@ class StockFragmentsTest {
     void theJobRunsOnTheLeader() {
         RaftNode node = cluster.node(cluster.leader());
 
-        var stock = Stock.PROTOCOL.client(node);
-        node.onLeadership(term -> {
-            stock.proposeInTerm(term, new Stock.Change("apples", 1)).exceptionally(failure -> {
-                System.err.println("Restocking in term " + term + " failed: " + failure);
-                return false;
-            });
+        Stock.PROTOCOL.whileLeading(node, (stock, term) -> {
+            stock.ask(new Stock.Count("apples"), count -> count < 3);
+            stock.call(new Stock.Change("apples", 10));
         });
 
-        await().until(() -> Stock.PROTOCOL.client(cluster).read("apples").join() > 0);
+        await().until(() -> Stock.PROTOCOL.client(cluster).ask(new Stock.Count("apples")) == 10);
     }
 }

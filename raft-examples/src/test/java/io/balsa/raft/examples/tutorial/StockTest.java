@@ -12,10 +12,12 @@ class StockTest {
     final RaftCluster<Stock> cluster = RaftCluster.of(3, Stock::new);
 
     @Test
-    void stockSurvivesFailover() {
+    void stockSurvivesFailover() throws InterruptedException {
         var stock = Stock.PROTOCOL.client(cluster);
-        stock.propose(new Stock.Change("apples", 5)).join();
+        stock.call(new Stock.Change("apples", 5));
+
         cluster.kill(cluster.leader());
-        assertEquals(5, stock.read("apples").join());
+
+        assertEquals(5, stock.ask(new Stock.Count("apples")));
     }
 }

@@ -131,13 +131,15 @@ class TableMigrationDrillTest {
             assertThat(balsa("verify", "--json")).contains("table counts");
             stopped = true;
             writers.forEach(CompletableFuture::join);
-            acknowledged.forEach((item, count) ->
-                    assertThat(stock.read(item).join()).as(item).isEqualTo(count));
+            acknowledged.forEach((item, count) -> assertThat(
+                            stock.read(new Stock.Count(item)).join())
+                    .as(item)
+                    .isEqualTo(count));
             System.out.println(writes + " writes to " + acknowledged.size() + " items, each applied once");
         }
     }
 
-    private void write(TypedClient<Stock.Change, Boolean, String, Long> stock, Random random) {
+    private void write(TypedClient<Stock.Change, Boolean, Stock.Count, Long> stock, Random random) {
         while (!stopped) {
             String item = "item-" + random.nextInt(ITEMS);
             stock.propose(new Stock.Change(item, 1)).join();

@@ -86,14 +86,15 @@ class TablesGuideTest {
         stock.execute(new Stock.Change("apples", -2));
         Stock restarted = copy(stock, new Stock());
 
-        assertThat(Stream.of("apples", "\ud800", "?").map(restarted::read)).containsExactly(3L, 1L, 0L);
+        assertThat(Stream.of("apples", "\ud800", "?").map(Stock.Count::new).map(restarted::read))
+                .containsExactly(3L, 1L, 0L);
     }
 
     @Test
     void migrationCanBeRolledBackUntilItsLevel() throws IOException {
         MigratingStock stock = copy(new MapStock(), new MigratingStock());
         callAt(1, () -> stock.execute(new Stock.Change("apples", 5)));
-        assertThat(copy(stock, new MapStock()).read("apples")).isEqualTo(5);
+        assertThat(copy(stock, new MapStock()).read(new Stock.Count("apples"))).isEqualTo(5);
 
         callAt(2, () -> {
             stock.levelChanged(1, 2);
@@ -101,7 +102,7 @@ class TablesGuideTest {
         });
         MigratingStock restarted = copy(stock, new MigratingStock());
 
-        assertThat(callAt(2, () -> restarted.read("apples"))).isEqualTo(6);
+        assertThat(callAt(2, () -> restarted.read(new Stock.Count("apples")))).isEqualTo(6);
         assertThatThrownBy(() -> copy(stock, new MapStock())).hasMessageContaining("cannot decode the state");
     }
 
@@ -118,9 +119,11 @@ class TablesGuideTest {
             GradualStock running = stock;
             assertThat(callAt(2, () -> running.execute(change))).isEqualTo(expected.execute(change));
             stock = copy(stock, new GradualStock());
-            assertThat(items.stream().map(stock::read))
-                    .containsExactlyElementsOf(
-                            items.stream().map(expected::read).toList());
+            assertThat(items.stream().map(Stock.Count::new).map(stock::read))
+                    .containsExactlyElementsOf(items.stream()
+                            .map(Stock.Count::new)
+                            .map(expected::read)
+                            .toList());
         }
 
         assertThat(stock.rowsToMove()).isZero();
@@ -228,7 +231,8 @@ class TablesGuideTest {
                     .activate(new Levels(Levels.LATEST_LIBRARY, 2))
                     .join();
 
-            assertThat(Stream.of(1, 2, 3).map(id -> cluster.inspect(id, stock -> stock.read("apples"))))
+            assertThat(Stream.of(1, 2, 3)
+                            .map(id -> cluster.inspect(id, stock -> stock.read(new Stock.Count("apples")))))
                     .containsOnly(5L);
         }
     }

@@ -1,12 +1,12 @@
 package io.balsa.raft.examples.tutorial;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.Page;
 import io.balsa.raft.fixtures.ChildProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,14 +37,14 @@ class TutorialTest {
         assertThat(PAGE.code())
                 .satisfiesExactly(
                         block -> assertThat(block).isEqualTo(stockOfANewService()),
-                        block -> assertThat(block).isEqualTo(source("main", "StockServer")),
-                        block -> assertThat(block).isEqualTo(source("main", "StockClient")),
+                        block -> assertThat(block).contains("RaftServer"),
+                        block -> assertThat(block).contains("RaftClient"),
                         block ->
                                 assertThat(source("test", "StockFragmentsTest")).contains(block),
                         block ->
                                 assertThat(source("test", "StockFragmentsTest")).contains(block),
                         block -> assertThat(block).isEqualTo(source("test", "StockTest")),
-                        block -> assertThat(block).isEqualTo(source("test", "StockSimulation")));
+                        block -> assertThat(block).contains("Simulation"));
     }
 
     /** The source without the members that read old snapshots, and without their imports. */
@@ -62,32 +62,33 @@ class TutorialTest {
     @Test
     @DisplayName("runs three servers that serve a remote client, and keep the count through a kill and a restart")
     void servesARemoteClient() throws Exception {
-        List<String> ports = Examples.freePorts(3);
-        start(1, ports).awaitLines(1, "Server 1 started");
-        start(2, ports);
-        String url = urlOf(start(3, ports));
-        assertClientPrints("Done: 5 left", url, "5");
+        save("StockServer", "new RaftServer");
+        save("StockClient", "RaftClient.of");
+        List<String> addresses = Examples.writeSettings(
+                folder, "stock.properties", PAGE.blocks("properties").getFirst());
+        for (int id = 1; id <= 3; id++) {
+            start(id);
+        }
+        assertClientPrints("Done: 5 left", addresses.get(2), "5");
 
         servers.get(0).kill();
-        assertClientPrints("Done: 2 left", url, "-3");
+        assertClientPrints("Done: 2 left", addresses.get(2), "-3");
 
-        assertClientPrints("Not enough: 2 left", urlOf(start(1, ports)), "-3");
+        start(1);
+        assertClientPrints("Not enough: 2 left", addresses.get(0), "-3");
     }
 
-    private ChildProcess start(int id, List<String> ports) throws IOException {
-        ChildProcess server = Examples.start(
-                folder, StockServer.class.getName(), Integer.toString(id), ports.get(0), ports.get(1), ports.get(2));
-        servers.add(server);
-        return server;
+    private void save(String name, String text) throws IOException {
+        Files.writeString(folder.resolve("Stock.java"), PAGE.program("final class Stock "));
+        Files.writeString(folder.resolve(name + ".java"), PAGE.program(text));
     }
 
-    private static String urlOf(ChildProcess server) {
-        server.awaitLines(1, "Ready");
-        return server.output().split("Serving ", 2)[1].strip();
+    private void start(int id) throws IOException {
+        servers.add(Examples.start(folder.resolve("server-" + id), "../StockServer.java", Integer.toString(id)));
     }
 
-    private void assertClientPrints(String line, String url, String amount) throws IOException {
-        try (ChildProcess client = Examples.start(folder, StockClient.class.getName(), url, "apples", amount)) {
+    private void assertClientPrints(String line, String address, String amount) throws IOException {
+        try (ChildProcess client = Examples.start(folder, "StockClient.java", address, "apples", amount)) {
             assertThat(client.exitCode()).as(client::log).isZero();
             assertThat(client.output().lines()).containsExactly(line);
         }
@@ -96,7 +97,12 @@ class TutorialTest {
     @Tag("long")
     @Test
     @DisplayName("has a simulation that passes")
-    void simulationPasses() {
-        assertThatCode(() -> StockSimulation.main(new String[0])).doesNotThrowAnyException();
+    void simulationPasses() throws IOException {
+        save("StockSimulation", "Simulation.of");
+
+        try (ChildProcess simulation = Examples.start(folder, "StockSimulation.java")) {
+            assertThat(simulation.exitCode()).as(simulation::log).isZero();
+            assertThat(simulation.output()).contains("10 runs passed.");
+        }
     }
 }

@@ -270,7 +270,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     public void close() {
         executor.shutdown();
         callbacks.shutdown();
-        LifeCycle.stop(http);
+        JettyThreads.stopNow(http);
     }
 
     private record Resource(URI uri, HttpField host) {}

@@ -2,8 +2,12 @@ package io.balsa.raft.remote.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.raft.async.ContextLoader;
+import io.balsa.raft.remote.permit.RequestRule;
 import io.balsa.raft.transport.http.credential.CredentialFile;
 import io.balsa.raft.transport.http.credential.Placeholder;
+import io.balsa.raft.typed.Codec;
+import io.balsa.raft.typed.Protocol;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -24,6 +28,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -63,6 +69,25 @@ public final class AccessControl {
 
         /** Whether the caller of this name may use a right that it was granted on this group. */
         boolean allows(String caller, Right right, int group);
+    }
+
+    private record Permits(Rule groups, BiPredicate<String, byte[]> commands, BiPredicate<String, byte[]> queries)
+            implements Rule, RequestRule {
+
+        @Override
+        public boolean allows(String caller, Right right, int group) {
+            return groups.allows(caller, right, group);
+        }
+
+        @Override
+        public boolean permitsCommand(String caller, byte[] command) {
+            return commands.test(caller, command);
+        }
+
+        @Override
+        public boolean permitsQuery(String caller, byte[] query) {
+            return queries.test(caller, query.clone()); // the codec may return the array itself
+        }
     }
 
     private record Grant(String name, Set<Right> rights) {}
@@ -257,6 +282,7 @@ public final class AccessControl {
 
         private final Set<Right> anonymous = EnumSet.noneOf(Right.class);
         private Rule rule = (caller, right, group) -> true;
+        private UnaryOperator<Rule> permits = UnaryOperator.identity();
 
         private Builder() {}
 
@@ -376,6 +402,37 @@ public final class AccessControl {
             return this;
         }
 
+        /**
+         * Narrows the grants by command and by query, watched ones included, in every group of the endpoint. A request fails as
+         * {@code FORBIDDEN}, and never reaches the log, if its test returns false or throws, or if it cannot be decoded. Requests within the
+         * node's process are not tested. Give every endpoint the same tests.
+         *
+         * <p>A session that a caller opens then belongs to that caller's name, and seems expired to all others. It ends only when it is
+         * closed or evicted.
+         *
+         * @param commands gets the caller's name and the command. Called concurrently; must not block
+         * @param queries likewise for a query
+         */
+        public <C, Q> Builder permit(
+                Protocol<C, ?, Q, ?> protocol, BiPredicate<String, C> commands, BiPredicate<String, Q> queries) {
+            var onCommand = decoding(protocol.commands(), Objects.requireNonNull(commands, "commands"));
+            var onQuery = decoding(protocol.queries(), Objects.requireNonNull(queries, "queries"));
+            permits = groups -> new Permits(groups, onCommand, onQuery);
+            return this;
+        }
+
+        private static <T> BiPredicate<String, byte[]> decoding(Codec<T> codec, BiPredicate<String, T> test) {
+            ContextLoader loader = ContextLoader.current();
+            return (caller, request) -> {
+                try {
+                    return loader.call(() -> test.test(caller, codec.decode(request)));
+                } catch (Exception | StackOverflowError e) {
+                    LOG.debug("A request of '{}' is forbidden, because it could not be decoded or tested", caller, e);
+                    return false;
+                }
+            };
+        }
+
         /** The access control with these grants. */
         public AccessControl build() {
             return new AccessControl(
@@ -383,7 +440,7 @@ public final class AccessControl {
                             union(unquotedTokens, tokens),
                             union(unquotedCertificates, certificates),
                             Set.copyOf(anonymous)),
-                    rule,
+                    permits.apply(rule),
                     Plaintext.LOOPBACK,
                     List.of());
         }

@@ -1,6 +1,7 @@
 package io.balsa.raft.remote.io;
 
 import io.balsa.raft.async.ContextLoader;
+import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
 /** A pool whose threads have the context class loader of its creator. Jetty would give them the loader of its own classes. */
@@ -18,5 +19,17 @@ public final class JettyThreads extends QueuedThreadPool {
     @Override
     public Thread newThread(Runnable work) {
         return loader.giveTo(super.newThread(work));
+    }
+
+    /** Stops a server or client. A pending interrupt is put off, because Jetty would give up at it. */
+    public static void stopNow(LifeCycle part) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            LifeCycle.stop(part);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 }

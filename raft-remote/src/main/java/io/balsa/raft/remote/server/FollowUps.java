@@ -54,7 +54,8 @@ final class FollowUps {
             }
             Item command = items.get(followUp.position());
             Pending pending = new Pending(dispatcher, running, index, command, followUp);
-            Optional<RaftNode> node = servingNode(command.group(), caller);
+            Optional<RaftNode> node = servingNode(command.group(), caller)
+                    .filter(_ -> PermittedRequests.permitsQuery(caller, followUp.query()));
             if (!running.beforeReply(followUp.position(), reply -> pending.onCommandReply(reply, node))) {
                 break;
             }

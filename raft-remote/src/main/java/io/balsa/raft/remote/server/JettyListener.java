@@ -31,7 +31,6 @@ import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
@@ -126,7 +125,7 @@ public final class JettyListener implements AutoCloseable {
 
     @Override
     public void close() {
-        LifeCycle.stop(server);
+        JettyThreads.stopNow(server);
     }
 
     private static final class StagingConnector extends ServerConnector {

@@ -1,6 +1,7 @@
 package io.balsa.raft.remote.setting;
 
 import io.balsa.raft.text.Durations;
+import io.balsa.raft.text.Numbers;
 import io.balsa.raft.text.Sizes;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -10,18 +11,21 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A builder's method that takes one duration, number, switch or constant, which it reads from text. Every program that takes settings by
+ * A builder's method that takes one duration, size, number, switch or constant, which it reads from text. Every program that takes settings by
  * name uses this class, so that names and values have the same spellings everywhere (ADR 215).
  */
 public record BuilderSetting(Method setter) {
 
+    private static final Pattern SIZE = Pattern.compile("(?i)bytes|memory");
+
     private static final Map<Class<?>, Function<String, Object>> PARSERS = Map.of(
             Duration.class, Durations::parse,
-            long.class, Sizes::parse,
-            int.class, BuilderSetting::parseInt,
+            long.class, Numbers::parseLong,
+            int.class, Numbers::parseInt,
             double.class, BuilderSetting::parseDouble,
             boolean.class, BuilderSetting::parseSwitch);
 
@@ -49,8 +53,9 @@ public record BuilderSetting(Method setter) {
     public void set(Object builder, String text) {
         Class<?> type = setter.getParameterTypes()[0];
         Function<String, Object> parser = PARSERS.getOrDefault(type, name -> parseConstant(type, name));
+        String value = SIZE.matcher(setter.getName()).find() ? bytesOf(text, type) : text.strip();
         try {
-            setter.invoke(builder, parser.apply(text.strip()));
+            setter.invoke(builder, parser.apply(value));
         } catch (InvocationTargetException e) {
             throw new IllegalArgumentException(e.getTargetException().getMessage(), e.getTargetException());
         } catch (IllegalAccessException e) {
@@ -72,12 +77,12 @@ public record BuilderSetting(Method setter) {
         return PARSERS.containsKey(type) || type.isEnum();
     }
 
-    private static int parseInt(String text) {
-        long value = Sizes.parse(text);
-        if (value > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException("'" + text + "' is more than " + Integer.MAX_VALUE);
+    private static String bytesOf(String size, Class<?> type) {
+        long bytes = Sizes.parse(size);
+        if (type == int.class && bytes > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException("'" + size + "' is more than " + Integer.MAX_VALUE);
         }
-        return (int) value;
+        return Long.toString(bytes);
     }
 
     private static double parseDouble(String text) {
@@ -88,7 +93,7 @@ public record BuilderSetting(Method setter) {
         }
     }
 
-    private static boolean parseSwitch(String text) {
+    static boolean parseSwitch(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "yes", "on", "1" -> true;
             case "false", "no", "off", "0" -> false;

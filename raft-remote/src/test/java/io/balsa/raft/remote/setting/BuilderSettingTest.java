@@ -17,7 +17,7 @@ class BuilderSettingTest {
     @ParameterizedTest
     @CsvSource({
         "everyEntries, 50000, 50000",
-        "every-entries, 50k, 51200",
+        "every-entries, 51200, 51200",
         "EVERY_ENTRIES, 50_000, 50000",
         "every.entries, 5e4, 50000",
         "everyentries, ' +50000.0 ', 50000"
@@ -50,7 +50,8 @@ class BuilderSettingTest {
     @CsvSource({
         "electionTimeout, 500, is not a duration",
         "maxCommandBytes, 4097MiB, is more than 2147483647",
-        "maxPendingReads, 10.000, is not a size",
+        "maxPendingReads, 10.000, is not a whole number",
+        "resultsVersion, 1b, is not a whole number",
         "maxClockDrift, 5%, is not a number",
         "preVote, '', is not true or false",
         "idleStrategy, nap, is not one of"

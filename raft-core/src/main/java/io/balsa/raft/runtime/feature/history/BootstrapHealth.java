@@ -153,7 +153,8 @@ public final class BootstrapHealth {
         return new Problem(
                 Kind.AWAITS_BOOTSTRAP,
                 "this server is empty, and waits for a leader; if the cluster is new, start all initial members and"
-                        + " bootstrap it once. If it ever had data, start the nodes that hold that data instead");
+                        + " bootstrap it once. If it ever had data, start the nodes that hold that data instead. With"
+                        + " automaticBootstrap(), or the setting automatic-bootstrap, empty servers start a cluster unasked");
     }
 
     static String describe(Evidence evidence) {

@@ -112,15 +112,20 @@ public final class ServerCommand extends Subcommand {
 
     @Option(
             names = "--explicit-bootstrap",
-            description = "Never start a new cluster unasked; wait for 'kvstore bootstrap'. Keep it on in production.")
+            description = "Never start a new cluster unasked; wait for 'kvstore bootstrap' (default beyond loopback).")
     private boolean explicitBootstrap;
+
+    @Option(
+            names = "--automatic-bootstrap",
+            description =
+                    "Start a new cluster whenever all initial voters are empty, unless --explicit-bootstrap is given.")
+    private boolean automaticBootstrap;
 
     @Mixin
     private final SelfManagedOptions selfManaged = new SelfManagedOptions();
 
     @Option(
             names = "--snapshot-every",
-            converter = SizeConverter.class,
             paramLabel = "N",
             description =
                     "Entries between snapshots; 0 disables this trigger (default: from 100000, growing with the state).")
@@ -136,7 +141,6 @@ public final class ServerCommand extends Subcommand {
 
     @Option(
             names = "--snapshot-trailing",
-            converter = SizeConverter.class,
             paramLabel = "N",
             description =
                     "Entries kept behind a snapshot for lagging followers (default: from 10000, growing with the state).")
@@ -246,7 +250,8 @@ public final class ServerCommand extends Subcommand {
                     members,
                     new ServerSettings.Startup(
                             selfManaged.mode(spec.commandLine().getParseResult(), join, id, members, listen),
-                            explicitBootstrap),
+                            explicitBootstrap,
+                            automaticBootstrap),
                     new Ports(listen, http, security, clientSecurity),
                     DataPath.check("--data", data),
                     timing,
@@ -283,7 +288,7 @@ public final class ServerCommand extends Subcommand {
         watcher.start();
     }
 
-    /** Parses a size or a count, such as {@code 64MiB} or {@code 50k}. */
+    /** Parses a size, such as {@code 64MiB}. */
     static final class SizeConverter implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {

@@ -49,6 +49,8 @@ final class NodeAssembly {
         }
         if (settings.startup().explicitBootstrap()) {
             builder.explicitBootstrap();
+        } else if (settings.startup().automaticBootstrap()) {
+            builder.automaticBootstrap();
         }
         return new Assembled(builder.build(), transport);
     }

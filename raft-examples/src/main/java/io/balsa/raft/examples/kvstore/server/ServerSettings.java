@@ -41,8 +41,9 @@ public record ServerSettings(
      *
      * @param mode whether the server bootstraps, joins, or decides by itself
      * @param explicitBootstrap whether a new cluster waits for an operator to bootstrap it
+     * @param automaticBootstrap whether it otherwise starts by itself, even beyond loopback
      */
-    public record Startup(StartMode mode, boolean explicitBootstrap) {}
+    public record Startup(StartMode mode, boolean explicitBootstrap, boolean automaticBootstrap) {}
 
     /**
      * The listen addresses and their security.

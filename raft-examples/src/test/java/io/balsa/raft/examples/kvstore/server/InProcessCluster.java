@@ -60,7 +60,8 @@ public final class InProcessCluster implements AutoCloseable {
                 id,
                 cluster,
                 new Peers(peers, overrides),
-                new ServerSettings.Startup(StartMode.Manual.BOOTSTRAP, /* explicitBootstrap= */ false),
+                new ServerSettings.Startup(
+                        StartMode.Manual.BOOTSTRAP, /* explicitBootstrap= */ false, /* automaticBootstrap= */ false),
                 new ServerSettings.Ports(
                         hostPort(raft, id), hostPort(clients, id), new PeerSecurity(), new ClientSecurity()),
                 data,

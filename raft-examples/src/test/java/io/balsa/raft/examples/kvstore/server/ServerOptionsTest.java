@@ -227,7 +227,8 @@ class ServerOptionsTest {
                 1,
                 "balsa",
                 Peers.parse(peers),
-                new ServerSettings.Startup(StartMode.Manual.BOOTSTRAP, explicitBootstrap),
+                new ServerSettings.Startup(
+                        StartMode.Manual.BOOTSTRAP, explicitBootstrap, /* automaticBootstrap= */ false),
                 new ServerSettings.Ports(
                         anyPort,
                         anyPort,

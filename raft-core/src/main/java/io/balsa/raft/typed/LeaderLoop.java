@@ -1,0 +1,105 @@
+package io.balsa.raft.typed;
+
+import io.balsa.raft.ClientAddresses;
+import io.balsa.raft.LeadershipListener;
+import io.balsa.raft.RaftNode;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Repeats the job of {@link Protocol#whileLeading}, on one virtual thread for each term. */
+final class LeaderLoop<C, R, Q, A> implements LeadershipListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderLoop.class);
+    private static final AtomicLong JOBS = new AtomicLong();
+    private static final long FIRST_PAUSE_MILLIS = 100;
+    private static final long LONGEST_PAUSE_MILLIS = 5_000;
+
+    private final Protocol<C, R, Q, A> protocol;
+    private final RaftNode node;
+    private final ClientAddresses health;
+    private final Protocol.LeaderJob<C, R, Q, A> job;
+    private final String name = "balsa-leader-job-" + JOBS.incrementAndGet();
+    private final Semaphore turn = new Semaphore(1);
+    private volatile long leadingTerm; // 0 if none; the job may swallow an interrupt
+    private @Nullable Thread thread;
+
+    LeaderLoop(Protocol<C, R, Q, A> protocol, RaftNode node, Protocol.LeaderJob<C, R, Q, A> job) {
+        this.protocol = protocol;
+        this.node = node;
+        health = node.clientAddresses();
+        this.job = job;
+    }
+
+    @Override
+    public void leadershipGained(long term) {
+        leadingTerm = term;
+        thread = Thread.ofVirtual().name(name).start(() -> {
+            try {
+                turn.acquire();
+            } catch (InterruptedException _) {
+                return; // this term has ended before the job of an earlier one
+            }
+            try {
+                repeat(term);
+            } finally {
+                turn.release();
+            }
+        });
+    }
+
+    @Override
+    public void leadershipLost(long term) {
+        leadingTerm = 0;
+        Objects.requireNonNull(thread).interrupt();
+        report(term, List.of());
+    }
+
+    private void repeat(long term) {
+        var client = protocol.client(new NodeChannel(node, command -> node.proposeInTerm(term, command), node::query));
+        for (long failures = 0; leadingTerm == term; Thread.yield()) {
+            try {
+                job.runOnce(client, term);
+                if (failures > 1) {
+                    report(term, List.of());
+                }
+                failures = 0;
+            } catch (Throwable failure) {
+                onFailure(term, ++failures, failure);
+            }
+        }
+    }
+
+    /** The pause comes first, because the end of the leadership often fails a request before it is reported. */
+    private void onFailure(long term, long failures, Throwable failure) {
+        var _ = Thread.interrupted(); // the job's own interrupt must not shorten the pause
+        try {
+            if (leadingTerm == term) {
+                Thread.sleep(Math.min(FIRST_PAUSE_MILLIS << Math.min(failures - 1, 6), LONGEST_PAUSE_MILLIS));
+            }
+        } catch (InterruptedException _) {
+            return;
+        }
+        if (leadingTerm == term) {
+            LOG.warn(
+                    "node={} term={} the leader's job has failed, and runs again",
+                    node.identity().node().value(),
+                    term,
+                    failure);
+            if (failures > 1) {
+                report(term, List.of("the leader's job has failed " + failures + " times in a row: " + failure));
+            }
+        }
+    }
+
+    /** The lock keeps a late report from outlasting its term. */
+    private synchronized void report(long term, List<String> problems) {
+        if (leadingTerm == term || problems.isEmpty()) {
+            health.reportFailingTasks(name, problems);
+        }
+    }
+}

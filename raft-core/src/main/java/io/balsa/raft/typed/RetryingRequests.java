@@ -1,0 +1,142 @@
+package io.balsa.raft.typed;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.ProposalRefusedException.Reason;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftSession;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.SessionChannel;
+import io.balsa.raft.SessionExpiredException;
+import io.balsa.raft.SessionRetry;
+import io.balsa.raft.StateDivergedException;
+import io.balsa.raft.UnresolvedCommandException;
+import io.balsa.raft.async.NotStarted;
+import io.balsa.raft.async.RelayFuture;
+import io.balsa.raft.async.SessionQueues;
+import io.balsa.raft.session.SessionOwners;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/** The requests of {@link Protocol#retryingClient}. Its session opens at the first command, and again after it has ended. Thread-safe. */
+final class RetryingRequests {
+
+    private final RaftNode node;
+    private final SessionRetry retry;
+    private final Semaphore waitingBytes = new Semaphore(SessionQueues.MAX_SESSION_BYTES); // until the session opens
+    private @Nullable CompletableFuture<RaftSession> session; // guarded by this
+
+    RetryingRequests(RaftNode node, SessionRetry backoff) {
+        this.node = node;
+        retry = (channel, attempts, failure) ->
+                isFinal(failure) ? Optional.empty() : backoff.after(channel, attempts, failure);
+    }
+
+    /** There is no other node to try. */
+    private static boolean isFinal(Throwable failure) {
+        return failure instanceof StateDivergedException
+                || (failure instanceof NodeStoppedException && !NotStarted.marks(failure));
+    }
+
+    CompletableFuture<Applied> propose(byte[] command) {
+        RelayFuture<Applied> result = new RelayFuture<>();
+        proposeOnceOpen(command.clone(), result);
+        return result;
+    }
+
+    private void proposeOnceOpen(byte[] command, RelayFuture<Applied> result) {
+        CompletableFuture<RaftSession> opening = opening();
+        int bytes = opening.isDone()
+                ? 0
+                : Math.min(command.length + SessionQueues.COMMAND_OVERHEAD_BYTES, SessionQueues.MAX_SESSION_BYTES);
+        if (bytes > 0 && !waitingBytes.tryAcquire(bytes)) {
+            result.completeExceptionally(
+                    new ProposalRefusedException(Reason.OVERLOADED, "too many commands wait for a session"));
+            return;
+        }
+        result.dependOn(opening);
+        var _ = opening.whenComplete((opened, failure) -> {
+            waitingBytes.release(bytes);
+            if (failure != null) {
+                result.completeExceptionally(
+                        isFinal(failure)
+                                ? failure
+                                : new ProposalRefusedException(
+                                        Reason.TIMED_OUT, "no session has opened: " + failure.getMessage(), failure));
+            } else if (!result.isDone()) {
+                send(opened, command, result);
+            }
+        });
+    }
+
+    private void send(RaftSession opened, byte[] command, RelayFuture<Applied> result) {
+        CompletableFuture<Applied> sent = opened.propose(command);
+        result.relay(sent);
+        result.withdrawWhenDone(sent);
+        var _ = sent.whenComplete((applied, failure) -> {
+            switch (failure) {
+                case null -> result.complete(applied);
+                case SessionExpiredException expired -> {
+                    forget(opened);
+                    if (expired.outcome() == Outcome.NOT_APPLIED) {
+                        proposeOnceOpen(command, result);
+                    } else {
+                        result.completeExceptionally(expired);
+                    }
+                }
+                case UnresolvedCommandException unresolved -> {
+                    opened.abandon(unresolved.sequence());
+                    result.completeExceptionally(new OutcomeUnknownException(
+                            "the retries ended with the command's outcome unknown", unresolved));
+                }
+                default -> result.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private synchronized CompletableFuture<RaftSession> opening() {
+        if (session == null || session.isCompletedExceptionally()) {
+            session = RaftSession.open(node.sessions(), SessionOwners.expiryOf(SessionOwners.SERVER), retry);
+        }
+        return session;
+    }
+
+    private synchronized void forget(RaftSession ended) {
+        if (session != null && !session.isCompletedExceptionally() && ended.equals(session.getNow(null))) {
+            session = null;
+        }
+    }
+
+    CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query) {
+        RelayFuture<byte[]> result = new RelayFuture<>();
+        read(policy, query.clone(), result, 1);
+        return result;
+    }
+
+    private void read(ReadPolicy policy, byte[] query, RelayFuture<byte[]> result, int attempt) {
+        CompletableFuture<byte[]> sent = node.query(policy, query);
+        result.relay(sent);
+        result.withdrawWhenDone(sent);
+        var _ = sent.whenComplete((answer, failure) -> {
+            Optional<CompletionStage<SessionChannel>> pause = failure instanceof RaftException
+                    ? retry.after(node.sessions(), attempt, failure)
+                    : Optional.empty();
+            if (failure == null) {
+                result.complete(answer);
+            } else if (pause.isEmpty()) {
+                result.completeExceptionally(failure);
+            } else {
+                var _ = pause.get()
+                        .thenRun(() -> read(policy, query, result, attempt + 1))
+                        .handle((_, thrown) -> thrown != null && result.completeExceptionally(thrown));
+            }
+        });
+    }
+}

@@ -1,0 +1,71 @@
+package io.balsa.raft.server;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
+
+/** Relays TCP connections to a loopback port. While it is cut, it holds all bytes back, as a partition does. */
+final class Link implements AutoCloseable {
+
+    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final IntPredicate isCut;
+    private final AtomicInteger connections = new AtomicInteger();
+
+    /** @param isCut gets the number of connections so far */
+    Link(int target, IntPredicate isCut) throws IOException {
+        this.isCut = isCut;
+        Thread.startVirtualThread(() -> {
+            while (!listener.isClosed()) {
+                relayOne(target);
+            }
+        });
+    }
+
+    int connections() {
+        return connections.get();
+    }
+
+    int port() {
+        return listener.getLocalPort();
+    }
+
+    private void relayOne(int target) {
+        try {
+            Socket near = listener.accept();
+            connections.incrementAndGet();
+            Thread.startVirtualThread(() -> {
+                try (near;
+                        Socket far = new Socket(InetAddress.getLoopbackAddress(), target)) {
+                    Thread.startVirtualThread(() -> copy(far, near));
+                    copy(near, far);
+                } catch (IOException _) {
+                    // The target is down, which the closed connection reports.
+                }
+            });
+        } catch (IOException _) {
+            // The link is closed.
+        }
+    }
+
+    private void copy(Socket from, Socket to) {
+        byte[] buffer = new byte[16_384];
+        try (to) {
+            for (int count = 0; count >= 0; count = from.getInputStream().read(buffer)) {
+                while (isCut.test(connections()) && !listener.isClosed()) {
+                    Thread.sleep(10);
+                }
+                to.getOutputStream().write(buffer, 0, count);
+            }
+        } catch (IOException | InterruptedException _) {
+            // Either end has closed.
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        listener.close();
+    }
+}
