@@ -95,7 +95,7 @@ final class OpenCommands {
         if (isLate) {
             harm.onLate(open.size());
         }
-        return (isLate && harm.isHarmful()) || command.answer().missesDeadline();
+        return (isLate && harm.isHarmful()) || command.answer().missesDeadline(0);
     }
 
     /** Whether the oldest command in the window that has a time limit is late. */

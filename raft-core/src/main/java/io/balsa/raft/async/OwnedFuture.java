@@ -132,10 +132,10 @@ public class OwnedFuture<T extends @Nullable Object> extends CompletableFuture<T
         return deadline;
     }
 
-    /** Whether a command that entered the log now would give its result too late for this future's {@code orTimeout}. */
-    public final boolean missesDeadline() {
+    /** Whether a command that entered the log now, behind this much work, would be too late for this future's {@code orTimeout}. */
+    public final boolean missesDeadline(long backlogNanos) {
         Deadline own = deadline;
-        return own != null && own.hasPassed();
+        return own != null && own.isMissedBehind(backlogNanos);
     }
 
     @Override

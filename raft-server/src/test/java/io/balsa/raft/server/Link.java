@@ -4,18 +4,17 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntPredicate;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /** Relays TCP connections to a loopback port. While it is cut, it holds all bytes back, as a partition does. */
 final class Link implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    private final IntPredicate isCut;
-    private final AtomicInteger connections = new AtomicInteger();
+    private final BooleanSupplier isCut;
+    private final AtomicBoolean losesReply = new AtomicBoolean();
 
-    /** @param isCut gets the number of connections so far */
-    Link(int target, IntPredicate isCut) throws IOException {
+    Link(int target, BooleanSupplier isCut) throws IOException {
         this.isCut = isCut;
         Thread.startVirtualThread(() -> {
             while (!listener.isClosed()) {
@@ -24,8 +23,9 @@ final class Link implements AutoCloseable {
         });
     }
 
-    int connections() {
-        return connections.get();
+    /** Closes the next connection on which the target sends anything. */
+    void loseNextReply() {
+        losesReply.set(true);
     }
 
     int port() {
@@ -35,12 +35,12 @@ final class Link implements AutoCloseable {
     private void relayOne(int target) {
         try {
             Socket near = listener.accept();
-            connections.incrementAndGet();
+
             Thread.startVirtualThread(() -> {
                 try (near;
                         Socket far = new Socket(InetAddress.getLoopbackAddress(), target)) {
-                    Thread.startVirtualThread(() -> copy(far, near));
-                    copy(near, far);
+                    Thread.startVirtualThread(() -> copy(far, near, losesReply));
+                    copy(near, far, new AtomicBoolean());
                 } catch (IOException _) {
                     // The target is down, which the closed connection reports.
                 }
@@ -50,12 +50,15 @@ final class Link implements AutoCloseable {
         }
     }
 
-    private void copy(Socket from, Socket to) {
+    private void copy(Socket from, Socket to, AtomicBoolean loses) {
         byte[] buffer = new byte[16_384];
         try (to) {
             for (int count = 0; count >= 0; count = from.getInputStream().read(buffer)) {
-                while (isCut.test(connections()) && !listener.isClosed()) {
+                while (isCut.getAsBoolean() && !listener.isClosed()) {
                     Thread.sleep(10);
+                }
+                if (count > 0 && loses.getAndSet(false)) {
+                    return;
                 }
                 to.getOutputStream().write(buffer, 0, count);
             }

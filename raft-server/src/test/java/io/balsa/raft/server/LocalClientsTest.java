@@ -95,10 +95,12 @@ class LocalClientsTest {
         RaftNode node = leader();
         var bank = Bank.PROTOCOL.retryingClient(node);
         bank.call(new Add("ada", 1));
-        long own = RaftSession.open(node.sessions()).join().id() - 2; // ids count the entries
-        RaftSession same = RaftSession.resume(node.sessions(), own, 1, SessionRetry.never());
-        same.keepAlive().join();
-        same.end().join();
+        long later = RaftSession.open(node.sessions()).join().id();
+        for (long back = node.status().lastIndex(); back > 0; back--) { // ids count the entries
+            RaftSession.resume(node.sessions(), later - back, 1, SessionRetry.never())
+                    .end()
+                    .join();
+        }
 
         assertThat(bank.call(new Add("ada", 1))).isEqualTo(2);
     }

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -56,11 +57,15 @@ class PermitTest {
     }
 
     @Test
-    void forbiddenRequestsNeverReachTheLog() throws Exception {
-        start(Bank::permit);
+    void forbiddenRequestsNeverReachTheNode() throws Exception {
+        AtomicInteger proposed = new AtomicInteger();
+        start(each -> {
+            Bank.permit(each);
+            each.node().validator(_ -> proposed.incrementAndGet());
+        });
         var bank = bob.typed(Bank.PROTOCOL);
         assertThat(bank.call(new Add("bob", 5))).isEqualTo(5);
-        long lastIndex = node.readIndex().join();
+        int before = proposed.get();
 
         assertForbidden(() -> bank.call(new Add("ada", 5)));
         assertForbidden(() -> bank.call(new Add(null, 5)));
@@ -72,7 +77,7 @@ class PermitTest {
         assertThatThrownBy(bob.group(0).propose(new byte[] {1})::join)
                 .hasCauseInstanceOf(RequestRejectedException.class);
 
-        assertThat(node.readIndex().join()).isEqualTo(lastIndex);
+        assertThat(proposed).hasValue(before);
         assertThat(bank.ask(new Balance("bob"))).isEqualTo(5);
     }
 
@@ -95,16 +100,12 @@ class PermitTest {
     @Test
     void serversOwnSessionServesNoCaller() throws Exception {
         start(Bank::permit);
-        var local = Bank.PROTOCOL.retryingClient(node);
-        local.call(new Add("ada", 1));
-        long lastIndex = node.readIndex().join();
-        long next = RaftSession.open(bob.group(0).sessions()).join().id();
+        Bank.PROTOCOL.retryingClient(node).call(new Add("ada", 1));
+        long own = RaftSession.open(bob.group(0).sessions()).join().id();
 
-        assertCannotUse(bob, next - 2); // ids count the entries
-        assertCannotUse(bob, next + 1); // not open yet
-
-        local.call(new Add("ada", 1));
-        assertThat(node.readIndex().join()).isEqualTo(lastIndex + 2);
+        for (long back = 1; back <= node.status().lastIndex(); back++) {
+            assertCannotUse(bob, own - back); // ids count the entries
+        }
     }
 
     @Test
@@ -124,12 +125,17 @@ class PermitTest {
     @Tag("long")
     void retryThatIsForbiddenAfterAnAttemptHasAnUnknownOutcome() throws Exception {
         int port = Ports.free(1).getFirst();
-        AtomicInteger cutAt = new AtomicInteger(-1); // the reply is held back until the client connects again
-        try (Link link = new Link(port, connections -> connections == cutAt.get())) {
+        AtomicInteger attempts = new AtomicInteger();
+        try (Link link = new Link(port, () -> false)) {
+            BiPredicate<String, Bank.Change> onlyOnceAndWithoutAReply = (_, _) -> {
+                if (attempts.incrementAndGet() == 1) {
+                    link.loseNextReply();
+                }
+                return attempts.get() == 1;
+            };
             start(each -> {
                 each.endpoint(endpoint -> endpoint.listen("127.0.0.1:" + port).advertise("127.0.0.1:" + link.port()));
-                each.access()
-                        .permit(Bank.PROTOCOL, (_, _) -> cutAt.compareAndSet(-1, link.connections()), (_, _) -> true);
+                each.access().permit(Bank.PROTOCOL, onlyOnceAndWithoutAReply, (_, _) -> true);
             });
             var bank = ada.typed(Bank.PROTOCOL);
 

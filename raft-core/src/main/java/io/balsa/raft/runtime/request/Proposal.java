@@ -78,7 +78,12 @@ public class Proposal {
 
     /** Whether the caller would have given up before the result, if the proposal were appended at this time. */
     public boolean isTooLateAt(long nanos) {
-        return future.missesDeadline(); // a local proposal is asked only about the present
+        return missesDeadline(0); // a local proposal is asked only about the present
+    }
+
+    /** Whether a local caller's timeout would end before the result, if the proposal were appended now behind this much work. */
+    public final boolean missesDeadline(long backlogNanos) {
+        return future.missesDeadline(backlogNanos);
     }
 
     /** Whether a refusal would be retried by a client whose callers have waited for less than the limit. */
