@@ -4,10 +4,10 @@ import io.balsa.raft.ClientAddresses;
 import io.balsa.raft.LeadershipListener;
 import io.balsa.raft.RaftNode;
 import java.util.List;
-import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,8 +25,7 @@ final class LeaderLoop<C, R, Q, A> implements LeadershipListener {
     private final Protocol.LeaderJob<C, R, Q, A> job;
     private final String name = "balsa-leader-job-" + JOBS.incrementAndGet();
     private final Semaphore turn = new Semaphore(1);
-    private volatile long leadingTerm; // 0 if none; the job may swallow an interrupt
-    private @Nullable Thread thread;
+    private Runnable stop = () -> {};
 
     LeaderLoop(Protocol<C, R, Q, A> protocol, RaftNode node, Protocol.LeaderJob<C, R, Q, A> job) {
         this.protocol = protocol;
@@ -37,69 +36,69 @@ final class LeaderLoop<C, R, Q, A> implements LeadershipListener {
 
     @Override
     public void leadershipGained(long term) {
-        leadingTerm = term;
-        thread = Thread.ofVirtual().name(name).start(() -> {
+        CountDownLatch ended = new CountDownLatch(1); // the job may swallow an interrupt
+        Thread thread = Thread.ofVirtual().name(name).start(() -> {
             try {
                 turn.acquire();
             } catch (InterruptedException _) {
                 return; // this term has ended before the job of an earlier one
             }
             try {
-                repeat(term);
+                repeat(term, ended);
             } finally {
                 turn.release();
             }
         });
+        stop = () -> {
+            ended.countDown();
+            thread.interrupt();
+            report(ended, List.of());
+        };
     }
 
     @Override
     public void leadershipLost(long term) {
-        leadingTerm = 0;
-        Objects.requireNonNull(thread).interrupt();
-        report(term, List.of());
+        stop.run();
     }
 
-    private void repeat(long term) {
+    private void repeat(long term, CountDownLatch ended) {
         var client = protocol.client(new NodeChannel(node, command -> node.proposeInTerm(term, command), node::query));
-        for (long failures = 0; leadingTerm == term; Thread.yield()) {
+        for (long failures = 0; ended.getCount() > 0; Thread.yield()) {
             try {
                 job.runOnce(client, term);
                 if (failures > 1) {
-                    report(term, List.of());
+                    report(ended, List.of());
                 }
                 failures = 0;
             } catch (Throwable failure) {
-                onFailure(term, ++failures, failure);
+                onFailure(term, ended, ++failures, failure);
             }
         }
     }
 
     /** The pause comes first, because the end of the leadership often fails a request before it is reported. */
-    private void onFailure(long term, long failures, Throwable failure) {
+    private void onFailure(long term, CountDownLatch ended, long failures, Throwable failure) {
+        long pauseMillis = Math.min(FIRST_PAUSE_MILLIS << Math.min(failures - 1, 6), LONGEST_PAUSE_MILLIS);
         var _ = Thread.interrupted(); // the job's own interrupt must not shorten the pause
         try {
-            if (leadingTerm == term) {
-                Thread.sleep(Math.min(FIRST_PAUSE_MILLIS << Math.min(failures - 1, 6), LONGEST_PAUSE_MILLIS));
+            if (ended.await(pauseMillis, TimeUnit.MILLISECONDS)) {
+                return;
             }
         } catch (InterruptedException _) {
             return;
         }
-        if (leadingTerm == term) {
-            LOG.warn(
-                    "node={} term={} the leader's job has failed, and runs again",
-                    node.identity().node().value(),
-                    term,
-                    failure);
-            if (failures > 1) {
-                report(term, List.of("the leader's job has failed " + failures + " times in a row: " + failure));
-            }
+        LOG.warn(
+                "node={} term={} the leader's job has failed, and runs again",
+                node.identity().node().value(),
+                term,
+                failure);
+        if (failures > 1) {
+            report(ended, List.of("the leader's job has failed " + failures + " times in a row: " + failure));
         }
     }
 
     /** The lock keeps a late report from outlasting its term. */
-    private synchronized void report(long term, List<String> problems) {
-        if (leadingTerm == term || problems.isEmpty()) {
-            health.reportFailingTasks(name, problems);
-        }
+    private synchronized void report(CountDownLatch ended, List<String> problems) {
+        health.reportFailingTasks(name, ended.getCount() > 0 ? problems : List.of());
     }
 }

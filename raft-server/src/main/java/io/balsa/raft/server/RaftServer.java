@@ -142,7 +142,7 @@ public final class RaftServer implements AutoCloseable {
                 .storage(settings.settings()
                         .applyTo(FileStorage.builder(new NioDisk(settings.data())), "storage")
                         .build());
-        HttpTransport transport = settings.transport(Optional.empty());
+        HttpTransport transport = settings.transport(_ -> null);
         closers.add(transport::close);
         RaftNode built = (settings.settings().isOn("node.witness") ? node.witness() : node.stateMachine(machine))
                 .transport(transport)

@@ -1,5 +1,7 @@
 package io.balsa.raft.server;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -54,15 +56,15 @@ final class Link implements AutoCloseable {
         byte[] buffer = new byte[16_384];
         try (to) {
             for (int count = 0; count >= 0; count = from.getInputStream().read(buffer)) {
-                while (isCut.getAsBoolean() && !listener.isClosed()) {
-                    Thread.sleep(10);
+                if (isCut.getAsBoolean()) {
+                    await().forever().pollInSameThread().until(() -> !isCut.getAsBoolean() || listener.isClosed());
                 }
                 if (count > 0 && loses.getAndSet(false)) {
                     return;
                 }
                 to.getOutputStream().write(buffer, 0, count);
             }
-        } catch (IOException | InterruptedException _) {
+        } catch (IOException _) {
             // Either end has closed.
         }
     }

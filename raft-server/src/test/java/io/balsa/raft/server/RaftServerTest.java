@@ -101,7 +101,7 @@ class RaftServerTest {
             balsa.node.priorities.1=high           | balsa.node.priorities.1 is invalid
             balsa.node.id=2                        | balsa.node.id is not 1
             balsa.node.explicit-bootstrap=true     | set only one of balsa.node.explicit-bootstrap and
-            balsa.peers.certificate=n1.pem         | balsa.peers.key is not set
+            balsa.peers.tls.certificate=n1.pem         | balsa.peers.tls.key is not set
             balsa.endpoint.access-file=            | balsa.endpoint.access-file is empty
             balsa.endpoint.access-file=absent.txt  | balsa.endpoint.access-file is invalid
             balsa.endpoint.access-file=keys\\tokens | balsa.endpoint.access-file has a single backslash
@@ -123,7 +123,8 @@ class RaftServerTest {
 
     @Test
     void readsAFileAsWindowsSavesIt() throws IOException {
-        String settings = "\uFEFF# C:\\notes\r\n  app.path = ${PATH} \r\n\r\napp.text: \"café\" #1 of {id}\\\\\r\n";
+        String settings =
+                "\uFEFF# see notes\\today\r\n  app.path = ${PATH} \r\n\r\napp.text: \"café\" #1 of {id}\\\\\r\n";
 
         try (RaftServer server = OneServer.of(folder, settings)) {
             assertThat(server.setting("app.path")).isEqualTo(System.getenv("PATH"));

@@ -6,6 +6,7 @@ import java.lang.reflect.RecordComponent;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ReflectionUtils;
 
@@ -14,10 +15,12 @@ final class BoundSettings {
 
     private BoundSettings() {}
 
-    static NodeSettings of(RaftProperties properties, Environment environment) {
+    static NodeSettings of(BeanFactory beans, Environment environment) {
+        RaftProperties properties = beans.getBean(RaftProperties.class);
         Variables variables = new Variables(environment);
         Map<String, String> values = new LinkedHashMap<>();
         add("balsa", properties, values);
+        add("balsa.node", beans.getBean(RoleProperties.class), values);
         String overrides = "balsa.node.address-overrides";
         add(overrides, variables.complete(overrides, properties.node().addressOverrides()), values);
         values.keySet().removeIf(variables::isServiceLink);

@@ -37,7 +37,7 @@ final class Contradictions {
         if (!node.learners().isEmpty()) {
             check.found.add("balsa.node.learners: add learners to each group");
         }
-        if (!node.priorities().isEmpty()) {
+        if (!settings.settings().section("node.priorities").isEmpty()) {
             check.found.add("balsa.node.priorities: set the priorities in each group");
         }
         if (node.join()) {
@@ -49,7 +49,7 @@ final class Contradictions {
         if (node.rebuildState()) {
             check.found.add("balsa.node.rebuild-state: call rebuildState in the GroupSetup");
         }
-        if (node.witness()) {
+        if (settings.settings().isOn("node.witness")) {
             check.found.add("balsa.node.witness: a host treats all voters alike, so run a full replica");
         }
         if (settings.isSelfManaged()) {

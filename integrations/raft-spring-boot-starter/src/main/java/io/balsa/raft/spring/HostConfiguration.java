@@ -47,7 +47,7 @@ final class HostConfiguration {
 
     HostConfiguration(RaftProperties properties, Environment environment, ListableBeanFactory beans) {
         this.properties = properties;
-        settings = BoundSettings.of(properties, environment);
+        settings = BoundSettings.of(beans, environment);
         Contradictions.checkHost(properties.node(), settings, beans);
     }
 

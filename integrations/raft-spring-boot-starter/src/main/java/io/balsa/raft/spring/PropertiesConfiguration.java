@@ -23,7 +23,12 @@ import org.springframework.core.env.Environment;
 
 /** Binds the {@code balsa.*} properties to their records. */
 @Configuration(proxyBeanMethods = false)
-@EnableConfigurationProperties({RaftProperties.class, LockProperties.class, InMemoryProperties.class})
+@EnableConfigurationProperties({
+    RaftProperties.class,
+    RoleProperties.class,
+    LockProperties.class,
+    InMemoryProperties.class
+})
 final class PropertiesConfiguration {
 
     private static final ConfigurationPropertyName NODE = ConfigurationPropertyName.of("balsa.node");
@@ -42,6 +47,9 @@ final class PropertiesConfiguration {
 
         private final Environment environment;
         private final List<ConfigurationPropertyName> skipped = new ArrayList<>(List.of(
+                NODE.append("priorities"),
+                NODE.append("witness"),
+                NODE.append("automatic-bootstrap"),
                 ConfigurationPropertyName.of(LockProperties.PREFIX),
                 ConfigurationPropertyName.of(InMemoryProperties.PREFIX)));
 

@@ -50,7 +50,7 @@ public final class RaftNodeAutoConfiguration {
     RaftNodeAutoConfiguration(RaftProperties properties, Environment environment, ListableBeanFactory beans) {
         this.properties = properties;
         inMemory = InMemoryProperties.isOn(environment);
-        settings = BoundSettings.of(properties, environment);
+        settings = BoundSettings.of(beans, environment);
         if (settings.settings().isOn("node.witness") && properties.node().coordination()) {
             throw new IllegalArgumentException("balsa.node.witness cannot be combined with balsa.node.coordination: a"
                     + " witness has no state for a Coordinator; use balsa.client.coordination, or run `balsa witness`");
@@ -143,7 +143,6 @@ public final class RaftNodeAutoConfiguration {
         if (runsHost) {
             required("peers.listen", properties.peers().listen());
         }
-        return settings.transport(Optional.ofNullable(properties.peers().sslBundle())
-                .map(name -> Tls.context(BundleContext.of(bundles.getObject(), name))));
+        return settings.transport(name -> Tls.context(BundleContext.of(bundles.getObject(), name)));
     }
 }

@@ -41,12 +41,9 @@ record RaftProperties(
      * @param data Data directory.
      * @param members Peer addresses of the initial voters, by id.
      * @param learners Peer addresses of the initial learners, by id.
-     * @param priorities Election priorities of the initial members, by id.
      * @param addressOverrides Peer addresses to use instead of the replicated ones, by id.
      * @param join Whether to wait to be added to the members' cluster instead of bootstrapping.
      * @param explicitBootstrap Whether a new cluster or group waits for an operator to bootstrap it.
-     * @param automaticBootstrap Whether empty voters start a cluster by themselves, even beyond loopback.
-     * @param witness Whether this node is a witness, which votes and stores the log, but runs no state machine.
      * @param rebuildState Whether to rebuild a durable state machine at this start.
      * @param coordination Whether this node runs coordination, and provides a Coordinator.
      * @param selfManaged Self-managed membership, which any of its properties turns on.
@@ -56,12 +53,11 @@ record RaftProperties(
             @Nullable String data,
             @DefaultValue Map<Long, String> members,
             @DefaultValue Map<Long, String> learners,
-            @DefaultValue Map<Long, Integer> priorities,
+
             @DefaultValue Map<Long, String> addressOverrides,
             boolean join,
             @Nullable Boolean explicitBootstrap,
-            @Nullable Boolean automaticBootstrap,
-            boolean witness,
+
             boolean rebuildState,
             boolean coordination,
             @DefaultValue SelfManaged selfManaged) {}
@@ -105,18 +101,14 @@ record RaftProperties(
      * @param listen Address to bind. Defaults to this node's member address. Required for a host.
      * @param secretFile File with the secret from which the nodes derive mutual TLS.
      * @param sslBundle SSL bundle with this node's certificate and the cluster's CA.
-     * @param certificate PEM file with this node's certificate.
-     * @param key PEM file with that certificate's private key.
-     * @param authorities PEM file with the cluster's CA.
+     * @param tls PEM files in place of an SSL bundle.
      * @param plaintext Whether to accept peers on other machines without TLS.
      */
     record Peers(
             @Nullable String listen,
             @Nullable String secretFile,
             @Nullable String sslBundle,
-            @Nullable String certificate,
-            @Nullable String key,
-            @Nullable String authorities,
+            @DefaultValue Pem tls,
             boolean plaintext) {}
 
     /**
@@ -129,9 +121,7 @@ record RaftProperties(
      * @param backupDirectory Where a backup is staged until it is downloaded. Defaults to the JVM's temporary directory.
      * @param accessFile File that grants rights to tokens and certificates.
      * @param sslBundle SSL bundle with the server certificate and the clients' CA.
-     * @param certificate PEM file with the server certificate.
-     * @param key PEM file with that certificate's private key.
-     * @param authorities PEM file with the clients' CA.
+     * @param tls PEM files in place of an SSL bundle.
      * @param plaintext Whether to serve other machines without TLS.
      */
     record Server(
@@ -142,10 +132,20 @@ record RaftProperties(
             @Nullable String backupDirectory,
             @Nullable String accessFile,
             @Nullable String sslBundle,
+            @DefaultValue Pem tls,
+            boolean plaintext) {}
+
+    /**
+     * The files for TLS.
+     *
+     * @param certificate PEM file with this node's certificate.
+     * @param key PEM file with that certificate's private key.
+     * @param authorities PEM file with the CAs that the other side's certificate must come from.
+     */
+    record Pem(
             @Nullable String certificate,
             @Nullable String key,
-            @Nullable String authorities,
-            boolean plaintext) {}
+            @Nullable String authorities) {}
 
     /**
      * The remote client.

@@ -13,6 +13,7 @@ import io.balsa.raft.transport.http.HttpTransport;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -45,6 +46,7 @@ public final class RaftRemoteAutoConfiguration {
     @Conditional(SectionCondition.OnEndpoint.class)
     @ConditionalOnMissingBean
     RaftEndpoint raftEndpoint(
+            BeanFactory beans,
             Environment environment,
             ObjectProvider<RaftNode> nodes,
             ObjectProvider<RaftHost> hosts,
@@ -54,7 +56,7 @@ public final class RaftRemoteAutoConfiguration {
         RaftEndpoint.Builder builder = node != null
                 ? RaftEndpoint.builder(node)
                 : RaftEndpoint.builder(required("node", hosts.getIfAvailable()));
-        NodeSettings settings = BoundSettings.of(properties, environment);
+        NodeSettings settings = BoundSettings.of(beans, environment);
         settings.applyTo(builder, AccessControl.builder());
         transport.ifUnique(http -> builder.links(http::links));
         settings.settings()

@@ -38,7 +38,7 @@ class StateMachineGuideTest {
     @Test
     @DisplayName("shows whole programs, and fragments that a test runs")
     void matchesTheSources() {
-        List<String> programs = List.of(source("main", "Scores"), Page.words(PAGE.program("RaftClient.of")));
+        List<String> programs = List.of(source("test", "Scores"), Page.words(PAGE.program("RaftClient.of")));
         String fragments = source("test", "ScoresTest");
 
         assertThat(PAGE.code())

@@ -49,7 +49,7 @@ class TutorialTest {
 
     /** The source without the members that read old snapshots, and without their imports. */
     private static String stockOfANewService() {
-        return Page.words(Page.source("main", "tutorial/Stock.java")
+        return Page.words(Page.source("test", "tutorial/Stock.java")
                 .replaceAll("(?s)// A new service needs nothing below.*", "}")
                 .replaceAll("import .*[.](IOException|InputStream|TreeMap|TypeReference);", ""));
     }

@@ -17,7 +17,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** What the {@code balsa.*} keys mean for a node, its transport and its endpoint, in {@code RaftServer} and in the Spring starter. */
 public record NodeSettings(Settings settings) {
@@ -27,9 +29,9 @@ public record NodeSettings(Settings settings) {
             cluster node.id node.data node.members.1 node.learners.1 node.priorities.1 node.address-overrides.1 node.join
             node.explicit-bootstrap node.automatic-bootstrap node.rebuild-state node.witness node.self-managed.address
             node.self-managed.voters node.self-managed.replace-after node.self-managed.remove-after
-            peers.listen peers.secret-file peers.certificate peers.key peers.authorities peers.plaintext
+            peers.listen peers.secret-file peers.tls.certificate peers.tls.key peers.tls.authorities peers.plaintext
             endpoint.listen endpoint.advertise endpoint.admin endpoint.live-page endpoint.backup-directory endpoint.access-file
-            endpoint.certificate endpoint.key endpoint.authorities endpoint.plaintext""".split("\\s"));
+            endpoint.tls.certificate endpoint.tls.key endpoint.tls.authorities endpoint.plaintext""".split("\\s"));
 
     public String cluster() {
         return settings.require("cluster", text -> text);
@@ -120,8 +122,8 @@ public record NodeSettings(Settings settings) {
         return settings.applyTo(defaults, "config").build();
     }
 
-    /** @param bundle the TLS of {@code peers.ssl-bundle}, which only Spring can resolve */
-    public HttpTransport transport(Optional<Tls> bundle) {
+    /** @param bundles resolves {@code peers.ssl-bundle}, which only Spring has */
+    public HttpTransport transport(Function<String, @Nullable Tls> bundles) {
         Endpoint listen = settings.find("peers.listen", Endpoint::parse)
                 .or(() -> ownEntry("node.address-overrides")
                         .or(this::listedAddress)
@@ -134,7 +136,7 @@ public record NodeSettings(Settings settings) {
         requireOneTls("peers");
         HttpTransport.Builder transport = HttpTransport.builder().listen(listen.authority());
         settings.find("peers.secret-file", file -> Tls.sharedSecret(Path.of(file)))
-                .or(() -> bundle)
+                .or(() -> settings.text("peers.ssl-bundle").map(bundles))
                 .or(() -> pem("peers"))
                 .ifPresentOrElse(transport::tls, () -> ifOn("peers.plaintext", transport::plainHttp));
         return settings.applyTo(transport, "transport").build();
@@ -142,18 +144,18 @@ public record NodeSettings(Settings settings) {
 
     /** The PEM files of the section {@code peers} or {@code endpoint}. */
     private Optional<Tls> pem(String section) {
-        if (Stream.of(".certificate", ".key", ".authorities")
+        if (Stream.of(".tls.certificate", ".tls.key", ".tls.authorities")
                 .allMatch(key -> settings.text(section + key).isEmpty())) {
             return Optional.empty();
         }
         return Optional.of(Tls.pem(
-                settings.require(section + ".certificate", Path::of),
-                settings.require(section + ".key", Path::of),
-                settings.require(section + ".authorities", Path::of)));
+                settings.require(section + ".tls.certificate", Path::of),
+                settings.require(section + ".tls.key", Path::of),
+                settings.require(section + ".tls.authorities", Path::of)));
     }
 
     private void requireOneTls(String section) {
-        List<String> given = Stream.of(".secret-file", ".ssl-bundle", ".certificate")
+        List<String> given = Stream.of(".secret-file", ".ssl-bundle", ".tls.certificate")
                 .filter(key -> settings.text(section + key).isPresent())
                 .map(key -> Settings.PREFIX + section + key)
                 .toList();
