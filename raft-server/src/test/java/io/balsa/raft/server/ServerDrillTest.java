@@ -161,7 +161,7 @@ class ServerDrillTest {
             settings.append("balsa.node.members." + peer + "=127.0.0.1:" + ports.get(peer - 1) + "\n");
             if (peer != id) {
                 List<Integer> ends = List.of(id, peer);
-                links.add(new Link(ports.get(peer - 1), _ -> ends.contains(isolated)));
+                links.add(new Link(ports.get(peer - 1), () -> ends.contains(isolated)));
                 settings.append("balsa.node.address-overrides." + peer + "=127.0.0.1:"
                         + links.getLast().port() + "\n");
             }
