@@ -1,5 +1,6 @@
 package io.balsa.raft.async;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,13 @@ public class RelayFuture<T extends @Nullable Object> extends OwnedFuture<T> {
     public static <T extends @Nullable Object> RelayFuture<T> of(CompletableFuture<?> request) {
         RelayFuture<T> future = new RelayFuture<>();
         future.relay(request);
+        return future;
+    }
+
+    /** A new future with the deadline of this timeout, but with no timer. The caller's own timeout replaces it. */
+    public static <T extends @Nullable Object> RelayFuture<T> within(Duration timeout) {
+        RelayFuture<T> future = new RelayFuture<>();
+        future.setDeadline(Deadline.of(timeout.toNanos()));
         return future;
     }
 

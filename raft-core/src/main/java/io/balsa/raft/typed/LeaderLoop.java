@@ -3,6 +3,7 @@ package io.balsa.raft.typed;
 import io.balsa.raft.ClientAddresses;
 import io.balsa.raft.LeadershipListener;
 import io.balsa.raft.RaftNode;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -16,6 +17,7 @@ final class LeaderLoop<C, R, Q, A> implements LeadershipListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLoop.class);
     private static final AtomicLong JOBS = new AtomicLong();
+    private static final Duration CLEAN_UP = Duration.ofSeconds(2);
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long LONGEST_PAUSE_MILLIS = 5_000;
 
@@ -53,6 +55,11 @@ final class LeaderLoop<C, R, Q, A> implements LeadershipListener {
             ended.countDown();
             thread.interrupt();
             report(ended, List.of());
+            try {
+                var _ = thread.join(CLEAN_UP); // a closing node waits for its listeners
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
         };
     }
 
@@ -66,6 +73,9 @@ final class LeaderLoop<C, R, Q, A> implements LeadershipListener {
         for (long failures = 0; ended.getCount() > 0; Thread.yield()) {
             try {
                 job.runOnce(client, term);
+                if (Thread.interrupted()) { // the next run would return at once, too
+                    throw new InterruptedException();
+                }
                 if (failures > 1) {
                     report(ended, List.of());
                 }

@@ -3,7 +3,6 @@ package io.balsa.raft.typed;
 import io.balsa.raft.LeadershipListener;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftSession;
-import io.balsa.raft.SessionRetry;
 import java.util.Objects;
 import java.util.function.BiFunction;
 
@@ -70,18 +69,18 @@ public record Protocol<C, R, Q, A>(Codec<C> commands, Codec<R> results, Codec<Q>
      * leader yet, and outlasts any outage. Create one for each node, share it between threads, and set {@code forwardProposals}.
      *
      * <p>If the retries end after a command may have been applied, it fails with {@link io.balsa.raft.OutcomeUnknownException}. Queueing and
-     * deadlines are those of a {@link RaftSession}.
+     * deadlines are those of a {@link RaftSession}, and a command without {@code orTimeout} must start within those 30 seconds.
      */
     public TypedClient<C, R, Q, A> retryingClient(RaftNode node) {
-        var requests = new RetryingRequests(Objects.requireNonNull(node, "node"), SessionRetry.backoff());
+        var requests = new RetryingRequests(Objects.requireNonNull(node, "node"));
         return client(new NodeChannel(node, requests::propose, requests::read));
     }
 
     /**
      * Repeats a job on a virtual thread while this node leads, once it has applied the commands of earlier terms.
      *
-     * <p>The end of the leadership, of the node or of the registration interrupts the job, and it does not run again in that term. A later
-     * term's job on this node waits for its return. Another node's job may overlap with it, so effects happen at least once: give their
+     * <p>The end of the leadership, of the node or of the registration interrupts the job, and it does not run again in that term. A closing
+     * node gives it two seconds to return. A later term's job on this node waits for its return. Another node's job may overlap with it, so effects happen at least once: give their
      * receiver the term and an idempotency key.
      *
      * <p>After an exception, the job runs again in 100 ms to 5 s. From its second failure in a row until its next success, health reports

@@ -19,6 +19,7 @@ import io.balsa.raft.async.NotStarted;
 import io.balsa.raft.async.RelayFuture;
 import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.session.SessionOwners;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,12 +29,15 @@ import org.jspecify.annotations.Nullable;
 /** The requests of {@link Protocol#retryingClient}. Its session opens at the first command, and again after it has ended. Thread-safe. */
 final class RetryingRequests {
 
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
     private final RaftNode node;
     private final SessionRetry retry;
     private final Semaphore waitingBytes = new Semaphore(SessionQueues.MAX_SESSION_BYTES); // until the session opens
     private @Nullable CompletableFuture<RaftSession> session; // guarded by this
 
-    RetryingRequests(RaftNode node, SessionRetry backoff) {
+    RetryingRequests(RaftNode node) {
+        SessionRetry backoff = SessionRetry.backoff(TIMEOUT);
         this.node = node;
         retry = (channel, attempts, failure) ->
                 isFinal(failure) ? Optional.empty() : backoff.after(channel, attempts, failure);
@@ -46,7 +50,8 @@ final class RetryingRequests {
     }
 
     CompletableFuture<Applied> propose(byte[] command) {
-        RelayFuture<Applied> result = new RelayFuture<>();
+        // A command that waits in the session's queue has not begun its retries, so it needs a limit of its own.
+        RelayFuture<Applied> result = RelayFuture.within(TIMEOUT);
         proposeOnceOpen(command.clone(), result);
         return result;
     }

@@ -125,6 +125,15 @@ class LocalClientsTest {
     }
 
     @Test
+    void jobThatKeepsItsInterruptCountsAsFailed() {
+        RaftNode node = leader();
+
+        Bank.PROTOCOL.whileLeading(node, (_, _) -> Thread.currentThread().interrupt());
+
+        await().until(() -> node.health().has(RaftHealth.Kind.TASK_FAILING));
+    }
+
+    @Test
     void laterTermsJobWaitsForOneThatIgnoresItsInterrupt() {
         long id = cluster.leader();
         RaftNode node = cluster.node(id);

@@ -75,7 +75,8 @@ class PermitTest {
         assertThatThrownBy(bob.group(0).awaitChange(watched, new byte[0], Duration.ofMinutes(1))::join)
                 .hasCauseInstanceOf(RequestRejectedException.class);
         assertThatThrownBy(bob.group(0).propose(new byte[] {1})::join)
-                .hasCauseInstanceOf(RequestRejectedException.class);
+                .hasCauseInstanceOf(RequestRejectedException.class)
+                .hasMessageContaining("cannot decode");
 
         assertThat(proposed).hasValue(before);
         assertThat(bank.ask(new Balance("bob"))).isEqualTo(5);

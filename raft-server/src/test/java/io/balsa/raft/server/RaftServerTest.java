@@ -101,7 +101,9 @@ class RaftServerTest {
             balsa.node.priorities.1=high           | balsa.node.priorities.1 is invalid
             balsa.node.id=2                        | balsa.node.id is not 1
             balsa.node.explicit-bootstrap=true     | set only one of balsa.node.explicit-bootstrap and
-            balsa.peers.tls.certificate=n1.pem         | balsa.peers.tls.key is not set
+            balsa.peers.tls.key=n1.key             | balsa.peers.tls.certificate is not set
+            balsa.peers.secret-file=absent         | balsa.peers.secret-file is invalid: the file absent is missing
+            balsa.endpoint.advertise=node{ID}:8001 | balsa.endpoint.advertise has braces
             balsa.endpoint.access-file=            | balsa.endpoint.access-file is empty
             balsa.endpoint.access-file=absent.txt  | balsa.endpoint.access-file is invalid
             balsa.endpoint.access-file=keys\\tokens | balsa.endpoint.access-file has a single backslash
@@ -133,6 +135,13 @@ class RaftServerTest {
                     .isThrownBy(() -> server.setting("app.other"))
                     .withMessageContaining("app.other is not set");
         }
+    }
+
+    @Test
+    void refusesTwoSpellingsOfOneKey() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> OneServer.of(folder, "balsa.config.pre-vote=on\nbalsa.config.preVote=off"))
+                .withMessageContaining("line 2: balsa.config.preVote is set twice");
     }
 
     @Test

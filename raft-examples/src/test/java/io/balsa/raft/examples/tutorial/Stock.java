@@ -30,7 +30,7 @@ final class Stock extends TypedStateMachine<Stock.Change, Boolean, Stock.Count, 
 
     @Override
     protected void check(Change change) {
-        if (change.item() == null) {
+        if (change.item().isBlank()) {
             throw new IllegalArgumentException("the item is missing");
         }
     }

@@ -32,7 +32,7 @@ class StockFragmentsTest {
     void changeWithoutAnItemIsRefused() {
         var stock = Stock.PROTOCOL.client(cluster);
 
-        assertThatThrownBy(stock.propose(new Stock.Change(null, 5))::join)
+        assertThatThrownBy(stock.propose(new Stock.Change("", 5))::join)
                 .hasCauseInstanceOf(ProposalRefusedException.class);
     }
 

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -71,7 +72,10 @@ public final class AccessControl {
         boolean allows(String caller, Right right, int group);
     }
 
-    private record Permits(Rule groups, BiPredicate<String, byte[]> commands, BiPredicate<String, byte[]> queries)
+    private record Permits(
+            Rule groups,
+            BiFunction<String, byte[], Optional<String>> commands,
+            BiFunction<String, byte[], Optional<String>> queries)
             implements Rule, RequestRule {
 
         @Override
@@ -80,13 +84,13 @@ public final class AccessControl {
         }
 
         @Override
-        public boolean permitsCommand(String caller, byte[] command) {
-            return commands.test(caller, command);
+        public Optional<String> refusalOfCommand(String caller, byte[] command) {
+            return commands.apply(caller, command);
         }
 
         @Override
-        public boolean permitsQuery(String caller, byte[] query) {
-            return queries.test(caller, query.clone()); // the codec may return the array itself
+        public Optional<String> refusalOfQuery(String caller, byte[] query) {
+            return queries.apply(caller, query.clone()); // the codec may return the array itself
         }
     }
 
@@ -421,16 +425,25 @@ public final class AccessControl {
             return this;
         }
 
-        private static <T> BiPredicate<String, byte[]> decoding(Codec<T> codec, BiPredicate<String, T> test) {
+        private static <T> BiFunction<String, byte[], Optional<String>> decoding(
+                Codec<T> codec, BiPredicate<String, T> test) {
             ContextLoader loader = ContextLoader.current();
-            return (caller, request) -> {
+            return (caller, request) -> loader.call(() -> {
+                String refusal = "'" + caller + "' may not send this request";
+                T decoded;
                 try {
-                    return loader.call(() -> test.test(caller, codec.decode(request)));
+                    decoded = codec.decode(request);
                 } catch (Exception | StackOverflowError e) {
-                    LOG.debug("A request of '{}' is forbidden, because it could not be decoded or tested", caller, e);
-                    return false;
+                    return Optional.of(refusal + ", because the server cannot decode it: " + e.getMessage());
                 }
-            };
+                try {
+                    return test.test(caller, decoded) ? Optional.empty() : Optional.of(refusal);
+                } catch (Exception | StackOverflowError e) { // its message may be about another caller
+                    LOG.debug("The test of a request of '{}' has thrown", caller, e);
+                    return Optional.of(refusal + ", because its test has thrown "
+                            + e.getClass().getName());
+                }
+            });
         }
 
         /** The access control with these grants. */

@@ -1,11 +1,13 @@
 package io.balsa.raft.remote.permit;
 
+import java.util.Optional;
+
 /** An access rule that also judges each request. It runs the application's code, so call it on a request's own thread. */
 public interface RequestRule {
 
-    /** Whether the caller may propose this encoded command. */
-    boolean permitsCommand(String caller, byte[] command);
+    /** Why the caller may not propose this encoded command; empty if it may. */
+    Optional<String> refusalOfCommand(String caller, byte[] command);
 
-    /** Whether the caller may run or watch this encoded query. */
-    boolean permitsQuery(String caller, byte[] query);
+    /** Why the caller may not run or watch this encoded query; empty if it may. */
+    Optional<String> refusalOfQuery(String caller, byte[] query);
 }

@@ -38,7 +38,8 @@ final class PermittedRequests {
     }
 
     static boolean permitsQuery(Caller caller, byte[] query) {
-        return !(caller.rule() instanceof RequestRule rule) || rule.permitsQuery(caller.name(), query);
+        return !(caller.rule() instanceof RequestRule rule)
+                || rule.refusalOfQuery(caller.name(), query).isEmpty();
     }
 
     /** A submitter that passes on only what the caller may send. */
@@ -49,12 +50,17 @@ final class PermittedRequests {
         return (running, index, item, node, wakeups) -> {
             if (!item.isRead()) {
                 propose(rule, caller.name(), new Submission(running, index, item, node), wakeups);
-            } else if (rule.permitsQuery(caller.name(), item.payload())) {
-                next.submit(running, index, item, node, wakeups);
             } else {
-                running.add(Reply.of(index, Status.FORBIDDEN, "'" + caller.name() + "' may not run this query"));
+                rule.refusalOfQuery(caller.name(), item.payload())
+                        .ifPresentOrElse(
+                                reason -> running.add(forbidden(index, reason)),
+                                () -> next.submit(running, index, item, node, wakeups));
             }
         };
+    }
+
+    private static Reply forbidden(int index, String reason) {
+        return Reply.of(index, Status.FORBIDDEN, Dispatcher.shortened(reason));
     }
 
     private record Submission(RunningBatch running, int index, Item item, RaftNode node) {}
@@ -78,15 +84,11 @@ final class PermittedRequests {
             }
             case SessionRequest.KeepAlive keepAlive -> proposeIn(keepAlive.session(), caller, sent, wakeups);
             case SessionRequest.Close close -> proposeIn(close.session(), caller, sent, wakeups);
-            case SessionRequest.Command command -> {
-                if (rule.permitsCommand(
-                        caller, Arrays.copyOfRange(payload, SessionRequest.COMMAND_AT, payload.length))) {
-                    proposeIn(command.session(), caller, sent, wakeups);
-                } else {
-                    sent.running.add(
-                            Reply.of(sent.index, Status.FORBIDDEN, "'" + caller + "' may not send this command"));
-                }
-            }
+            case SessionRequest.Command command ->
+                rule.refusalOfCommand(caller, Arrays.copyOfRange(payload, SessionRequest.COMMAND_AT, payload.length))
+                        .ifPresentOrElse(
+                                reason -> sent.running.add(forbidden(sent.index, reason)),
+                                () -> proposeIn(command.session(), caller, sent, wakeups));
         }
     }
 

@@ -13,6 +13,7 @@ import io.balsa.raft.text.Numbers;
 import io.balsa.raft.transport.http.HttpTransport;
 import io.balsa.raft.transport.http.Tls;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,7 +136,7 @@ public record NodeSettings(Settings settings) {
                                         + " set balsa.peers.listen to join, or balsa.node.self-managed.address in a self-managed cluster"));
         requireOneTls("peers");
         HttpTransport.Builder transport = HttpTransport.builder().listen(listen.authority());
-        settings.find("peers.secret-file", file -> Tls.sharedSecret(Path.of(file)))
+        settings.find("peers.secret-file", file -> Tls.sharedSecret(readable(file)))
                 .or(() -> settings.text("peers.ssl-bundle").map(bundles))
                 .or(() -> pem("peers"))
                 .ifPresentOrElse(transport::tls, () -> ifOn("peers.plaintext", transport::plainHttp));
@@ -149,9 +150,16 @@ public record NodeSettings(Settings settings) {
             return Optional.empty();
         }
         return Optional.of(Tls.pem(
-                settings.require(section + ".tls.certificate", Path::of),
-                settings.require(section + ".tls.key", Path::of),
-                settings.require(section + ".tls.authorities", Path::of)));
+                settings.require(section + ".tls.certificate", NodeSettings::readable),
+                settings.require(section + ".tls.key", NodeSettings::readable),
+                settings.require(section + ".tls.authorities", NodeSettings::readable)));
+    }
+
+    private static Path readable(String file) {
+        if (!Files.isReadable(Path.of(file))) {
+            throw new IllegalArgumentException("the file " + file + " is missing, or cannot be read");
+        }
+        return Path.of(file);
     }
 
     private void requireOneTls(String section) {

@@ -5,10 +5,13 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,6 +37,7 @@ public final class SettingsFile {
         List<String> lines =
                 CredentialFile.text(file, CredentialFile.read(file)).lines().toList();
         Map<String, String> values = new LinkedHashMap<>();
+        Set<String> spellings = new HashSet<>();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).strip();
             if (line.isEmpty() || line.startsWith("#") || line.startsWith("!")) {
@@ -52,6 +56,11 @@ public final class SettingsFile {
                 if (!key.startsWith("app.")) {
                     requireKnown(key, sections);
                     refuseIf(value.isBlank(), key, "is empty");
+                    refuseIf(!spellings.add(key.replaceAll("[-_.]", "").toLowerCase(Locale.ROOT)), key, "is set twice");
+                    refuseIf(
+                            written.matches(".*(?<![$])\\{(?!id}).*"),
+                            key,
+                            "has braces, but only {id} and ${NAME} are replaced");
                     refuseIf(written.matches("[\"'].*[\"']"), key, "is in quotes; remove them");
                     refuseIf(written.matches("(.*\\s)?#.*"), key, "ends with a comment, which needs a line of its own");
                 }
