@@ -126,19 +126,19 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
 
     /** "If AppendEntries RPC received from new leader: convert to follower" (figure 3.1). */
     @Override
-    public void onAppendEntries(AppendEntries request) {
+    void onAppendEntries(AppendEntries request) {
         core.becomeFollower(request.from());
         core.currentRole().onAppendEntries(request);
     }
 
     @Override
-    public void onInstallSnapshot(InstallSnapshot request) {
+    void onInstallSnapshot(InstallSnapshot request) {
         core.becomeFollower(request.from());
         core.currentRole().onInstallSnapshot(request);
     }
 
     @Override
-    public void onHeartbeat(Heartbeat request) {
+    void onHeartbeat(Heartbeat request) {
         core.becomeFollower(request.from());
         core.currentRole().onHeartbeat(request);
     }

@@ -54,7 +54,7 @@ final class Candidate extends Campaigner {
      * get this server's vote (ADR 76).
      */
     @Override
-    public void onRequestVote(RequestVote request) {
+    void onRequestVote(RequestVote request) {
         super.onRequestVote(request);
         wait.onRival();
         if (!log.last().isAtLeastAsUpToDateAs(request.last())) {
@@ -64,7 +64,7 @@ final class Candidate extends Campaigner {
 
     /** The voters of a slow unanimous election time out before it ends. Their pre-votes must not start the next term (ADR 296). */
     @Override
-    public void onPreVote(PreVote request) {
+    void onPreVote(PreVote request) {
         wait.onPreVote(request.from());
         if (isUnanimous() && isHostedRival(request) && wait.isWorthwhile()) {
             refuse(request);
@@ -74,7 +74,7 @@ final class Candidate extends Campaigner {
     }
 
     @Override
-    public void onRequestVoteReply(RequestVoteReply reply) {
+    void onRequestVoteReply(RequestVoteReply reply) {
         if (!reply.granted()) {
             wait.onRefusal(reply.from());
             if (wait.isOverdue()) {

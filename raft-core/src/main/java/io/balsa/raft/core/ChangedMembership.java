@@ -233,33 +233,41 @@ final class ChangedMembership {
     }
 
     private void apply(MembershipChange.Step step) throws Refused {
-        if (step instanceof MembershipChange.Add add) {
-            NodeId id = add.member().id();
-            // A change that removed and re-added a server would discard its store id, yet let it vote at once.
-            require(!members.containsKey(id) && !before.contains(id), ChangeRefusal.ALREADY_A_MEMBER);
-            put(add.member());
-            (add.asVoter() ? voters : learners).add(id);
-        } else if (step instanceof MembershipChange.Promote promote) {
-            requireMember(promote.id());
-            require(learners.remove(promote.id()), ChangeRefusal.ALREADY_A_VOTER);
-            voters.add(promote.id());
-        } else if (step instanceof MembershipChange.Demote demote) {
-            requireMember(demote.id());
-            require(voters.remove(demote.id()), ChangeRefusal.NOT_A_VOTER);
-            learners.add(demote.id());
-        } else if (step instanceof MembershipChange.Remove remove) {
-            requireMember(remove.id());
-            members.remove(remove.id());
-            voters.remove(remove.id());
-            learners.remove(remove.id());
-        } else if (step instanceof MembershipChange.Alter alter) {
-            Member existing = requireMember(alter.member().id());
-            Member altered = alter.member().withStore(existing.storeId());
-            if (altered.address().equals(existing.address())) {
-                members.put(altered.id(), altered); // the address is unchanged, and may be shared with a replacement
-            } else {
-                put(altered);
+        switch (step) {
+            case MembershipChange.Add add -> {
+                NodeId id = add.member().id();
+                // A change that removed and re-added a server would discard its store id, yet let it vote at once.
+                require(!members.containsKey(id) && !before.contains(id), ChangeRefusal.ALREADY_A_MEMBER);
+                put(add.member());
+                (add.asVoter() ? voters : learners).add(id);
             }
+            case MembershipChange.Promote promote -> {
+                requireMember(promote.id());
+                require(learners.remove(promote.id()), ChangeRefusal.ALREADY_A_VOTER);
+                voters.add(promote.id());
+            }
+            case MembershipChange.Demote demote -> {
+                requireMember(demote.id());
+                require(voters.remove(demote.id()), ChangeRefusal.NOT_A_VOTER);
+                learners.add(demote.id());
+            }
+            case MembershipChange.Remove remove -> {
+                requireMember(remove.id());
+                members.remove(remove.id());
+                voters.remove(remove.id());
+                learners.remove(remove.id());
+            }
+            case MembershipChange.Alter alter -> {
+                Member existing = requireMember(alter.member().id());
+                Member altered = alter.member().withStore(existing.storeId());
+                if (altered.address().equals(existing.address())) {
+                    members.put(
+                            altered.id(), altered); // the address is unchanged, and may be shared with a replacement
+                } else {
+                    put(altered);
+                }
+            }
+            default -> {}
         }
     }
 

@@ -136,7 +136,7 @@ final class Follower extends Role {
 
     /** AppendEntries RPC, receiver implementation (figure 3.1, section 3.5). */
     @Override
-    public void onAppendEntries(AppendEntries request) {
+    void onAppendEntries(AppendEntries request) {
         assert request.term() == core.currentTerm() : "the core must adopt the request's term first";
         follow(request.from());
 
@@ -250,7 +250,7 @@ final class Follower extends Role {
      * of the current term proves that match for everything before it.
      */
     @Override
-    public void onHeartbeat(Heartbeat request) {
+    void onHeartbeat(Heartbeat request) {
         follow(request.from());
         long matchingIndex = log.last().term() == core.currentTerm() ? log.lastIndex() : verifiedIndex;
         log.commitTo(Math.min(request.leaderCommit(), matchingIndex));
@@ -284,7 +284,7 @@ final class Follower extends Role {
     }
 
     @Override
-    public void onRepairReply(RepairReply reply) {
+    void onRepairReply(RepairReply reply) {
         repair.onReply(reply);
     }
 
@@ -298,7 +298,7 @@ final class Follower extends Role {
      * committed here, or is in the log.
      */
     @Override
-    public void onInstallSnapshot(InstallSnapshot request) {
+    void onInstallSnapshot(InstallSnapshot request) {
         follow(request.from());
         SnapshotInfo snapshot = request.snapshot();
         log.compareWithCommitted(snapshot.last());
@@ -343,7 +343,7 @@ final class Follower extends Role {
 
     /** "TimeoutNow … causes the target to start an election immediately" (section 3.10), without a pre-vote. */
     @Override
-    public void onTimeoutNow(TimeoutNow request) {
+    void onTimeoutNow(TimeoutNow request) {
         if (request.from().equals(leader) && core.candidacy().mayAcceptTransfer()) {
             core.becomeCandidate(RequestVote.Cause.TRANSFER);
         }
@@ -385,7 +385,7 @@ final class Follower extends Role {
     }
 
     @Override
-    public void onReadReply(ReadReply reply) {
+    void onReadReply(ReadReply reply) {
         if (reply.from().equals(leader)) {
             readIndex = Math.max(readIndex, reply.index());
             commitToReadIndex();

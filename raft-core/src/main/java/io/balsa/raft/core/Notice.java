@@ -9,9 +9,6 @@ import java.util.Optional;
 /** A result or state change that the core reports to the runtime. */
 public sealed interface Notice {
 
-    /** Calls the method of {@code handler} for this kind of notice. */
-    void dispatch(Handler handler);
-
     /**
      * The first {@code count} commands of a batch were appended to the log.
      *
@@ -19,48 +16,28 @@ public sealed interface Notice {
      * @param firstIndex the index of the first command; the others follow consecutively
      * @param term the term of the entries
      */
-    record Appended(long batch, long firstIndex, long term, int count) implements Notice {
-        @Override
-        public void dispatch(Handler handler) {
-            handler.onAppended(this);
-        }
-    }
+    record Appended(long batch, long firstIndex, long term, int count) implements Notice {}
 
     /**
      * The commands of a batch from the zero-based position {@code from} on were refused.
      *
      * @param batch the {@link Input.Proposed#batch}
      */
-    record ProposalsRefused(long batch, int from, Refusal reason) implements Notice {
-        @Override
-        public void dispatch(Handler handler) {
-            handler.onProposalsRefused(this);
-        }
-    }
+    record ProposalsRefused(long batch, int from, Refusal reason) implements Notice {}
 
     /**
      * The read may be served once {@code index} is applied.
      *
      * @param read the {@link Input.ReadRequested#read}
      */
-    record ReadReady(long read, long index) implements Notice {
-        @Override
-        public void dispatch(Handler handler) {
-            handler.onReadReady(this);
-        }
-    }
+    record ReadReady(long read, long index) implements Notice {}
 
     /**
      * The read cannot be served.
      *
      * @param read the {@link Input.ReadRequested#read}
      */
-    record ReadFailed(long read, Refusal reason) implements Notice {
-        @Override
-        public void dispatch(Handler handler) {
-            handler.onReadFailed(this);
-        }
-    }
+    record ReadFailed(long read, Refusal reason) implements Notice {}
 
     /**
      * The leader may serve the read from its lease once {@code index} is applied. The result is valid only if the query
@@ -69,32 +46,17 @@ public sealed interface Notice {
      * @param read the {@link Input.ReadRequested#read}
      * @param untilNanos the lease's expiry, on the clock of {@link Input.TimePassed#nowNanos}
      */
-    record LeaseReady(long read, long index, long untilNanos) implements Notice {
-        @Override
-        public void dispatch(Handler handler) {
-            handler.onLeaseReady(this);
-        }
-    }
+    record LeaseReady(long read, long index, long untilNanos) implements Notice {}
 
     /** The server's role, term or leader has changed. */
-    record RoleChanged(RaftRole role, long term, Optional<NodeId> leader) implements Notice {
-        @Override
-        public void dispatch(Handler handler) {
-            handler.onRoleChanged(this);
-        }
-    }
+    record RoleChanged(RaftRole role, long term, Optional<NodeId> leader) implements Notice {}
 
     /**
      * The membership has changed, because a membership entry was appended or truncated.
      *
      * @param index the membership's log index
      */
-    record MembershipChanged(Membership membership, long index) implements Notice {
-        @Override
-        public void dispatch(Handler handler) {
-            handler.onMembershipChanged(this);
-        }
-    }
+    record MembershipChanged(Membership membership, long index) implements Notice {}
 
     /**
      * The change is committed, and the joint phase, if there was one, is over.
@@ -102,12 +64,7 @@ public sealed interface Notice {
      * @param request the {@link Input.ChangeRequested#request}
      * @param index the membership's log index
      */
-    record ChangeDone(long request, Membership membership, long index) implements Notice {
-        @Override
-        public void dispatch(Handler handler) {
-            handler.onChangeDone(this);
-        }
-    }
+    record ChangeDone(long request, Membership membership, long index) implements Notice {}
 
     /**
      * The requested change or transfer was not made.
@@ -120,11 +77,6 @@ public sealed interface Notice {
         public ChangeRefused(long request, ChangeRefusal reason) {
             this(request, reason, Optional.empty());
         }
-
-        @Override
-        public void dispatch(Handler handler) {
-            handler.onChangeRefused(this);
-        }
     }
 
     /**
@@ -132,12 +84,7 @@ public sealed interface Notice {
      *
      * @param request the {@link Input.ChangeRequested#request}
      */
-    record ChangeUnknown(long request) implements Notice {
-        @Override
-        public void dispatch(Handler handler) {
-            handler.onChangeUnknown(this);
-        }
-    }
+    record ChangeUnknown(long request) implements Notice {}
 
     /**
      * Another server has become the leader.
@@ -145,12 +92,7 @@ public sealed interface Notice {
      * @param request the {@link Input.TransferRequested#request}
      * @param leader the new leader, which may differ from the requested target
      */
-    record TransferDone(long request, NodeId leader) implements Notice {
-        @Override
-        public void dispatch(Handler handler) {
-            handler.onTransferDone(this);
-        }
-    }
+    record TransferDone(long request, NodeId leader) implements Notice {}
 
     /**
      * The leader reports that a peer has fallen silent, or is responding again.
@@ -158,23 +100,13 @@ public sealed interface Notice {
      * @param silent whether the peer is silent now
      * @param forNanos the time since its last message
      */
-    record PeerSilence(NodeId peer, boolean silent, long forNanos) implements Notice {
-        @Override
-        public void dispatch(Handler handler) {
-            handler.onPeerSilence(this);
-        }
-    }
+    record PeerSilence(NodeId peer, boolean silent, long forNanos) implements Notice {}
 
     /**
      * A member has replied with a store id that differs from the one in the membership, so it has lost its votes and
      * entries. The leader makes that server a learner until it has caught up.
      */
-    record StoreLost(NodeId peer, long knownStoreId, long storeId) implements Notice {
-        @Override
-        public void dispatch(Handler handler) {
-            handler.onStoreLost(this);
-        }
-    }
+    record StoreLost(NodeId peer, long knownStoreId, long storeId) implements Notice {}
 
     /** Why a request was refused. */
     enum Refusal {
@@ -188,47 +120,5 @@ public sealed interface Notice {
         TRANSFER_IN_PROGRESS,
         /** The leader did not answer in time. */
         TIMED_OUT
-    }
-
-    /** One method for each kind of notice. */
-    interface Handler {
-        /** See {@link Appended}. */
-        void onAppended(Appended notice);
-
-        /** See {@link ProposalsRefused}. */
-        void onProposalsRefused(ProposalsRefused notice);
-
-        /** See {@link ReadReady}. */
-        void onReadReady(ReadReady notice);
-
-        /** See {@link ReadFailed}. */
-        void onReadFailed(ReadFailed notice);
-
-        /** See {@link RoleChanged}. */
-        void onRoleChanged(RoleChanged notice);
-
-        /** See {@link MembershipChanged}. */
-        void onMembershipChanged(MembershipChanged notice);
-
-        /** See {@link LeaseReady}. */
-        void onLeaseReady(LeaseReady notice);
-
-        /** See {@link ChangeDone}. */
-        void onChangeDone(ChangeDone notice);
-
-        /** See {@link ChangeRefused}. */
-        void onChangeRefused(ChangeRefused notice);
-
-        /** See {@link ChangeUnknown}. */
-        void onChangeUnknown(ChangeUnknown notice);
-
-        /** See {@link TransferDone}. */
-        void onTransferDone(TransferDone notice);
-
-        /** See {@link PeerSilence}. */
-        void onPeerSilence(PeerSilence notice);
-
-        /** See {@link StoreLost}. */
-        void onStoreLost(StoreLost notice);
     }
 }

@@ -52,7 +52,7 @@ final class PreCandidate extends Campaigner {
      * late refusals cost an election timeout.
      */
     @Override
-    public void onPreVoteReply(PreVoteReply reply) {
+    void onPreVoteReply(PreVoteReply reply) {
         if (core.candidacy().provesVoterRemoval(reply.removedAt())) {
             core.candidacy().onRemoved();
         } else if (reply.requestTerm() == core.currentTerm()) { // ignore replies from earlier terms
@@ -66,7 +66,7 @@ final class PreCandidate extends Campaigner {
      * pre-candidate withdraws (ADR 76).
      */
     @Override
-    public void onPreVote(PreVote request) {
+    void onPreVote(PreVote request) {
         if (isHostedRival(request) && ranksBelow(request.from())) {
             super.onPreVote(request);
             core.becomeFollower(null);

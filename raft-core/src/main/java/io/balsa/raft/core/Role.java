@@ -3,10 +3,13 @@ package io.balsa.raft.core;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.AppendEntriesRejected;
+import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.HistoryMessage;
+import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.InstallSnapshotReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.NodeMessage;
@@ -42,7 +45,7 @@ import java.util.Set;
  *
  * <p>This class holds the voting rules that all roles share, and defaults for inputs that a role does not handle.
  */
-abstract sealed class Role implements Message.Handler permits Follower, Campaigner, Leader {
+abstract sealed class Role permits Follower, Campaigner, Leader {
 
     final RaftCore core;
     final RaftLog log;
@@ -161,14 +164,44 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
         return index;
     }
 
+    /** Handles a message that has passed the term rules of {@link RaftCore}. The most frequent kinds come first. */
+    final void onMessage(Message message) {
+        switch (message) {
+            case AppendEntries request -> onAppendEntries(request);
+            case AppendEntriesAccepted reply -> onAppendEntriesAccepted(reply);
+            case Heartbeat request -> onHeartbeat(request);
+            case HeartbeatReply reply -> onHeartbeatReply(reply);
+            case ReadRequest request -> onReadRequest(request);
+            case ReadReply reply -> onReadReply(reply);
+            case AppendEntriesRejected reply -> onAppendEntriesRejected(reply);
+            case PreVote request -> onPreVote(request);
+            case PreVoteReply reply -> onPreVoteReply(reply);
+            case RequestVote request -> onRequestVote(request);
+            case RequestVoteReply reply -> onRequestVoteReply(reply);
+            case InstallSnapshot request -> onInstallSnapshot(request);
+            case InstallSnapshotReply reply -> onInstallSnapshotReply(reply);
+            case TimeoutNow request -> onTimeoutNow(request);
+            case RepairRequest request -> onRepairRequest(request);
+            case RepairReply reply -> onRepairReply(reply);
+            case RemovalInquiry request -> onRemovalInquiry(request);
+            case RemovalReply _, HistoryMessage _, NodeMessage _ ->
+                throw new AssertionError("not a message for the core: " + message);
+        }
+    }
+
+    abstract void onAppendEntries(AppendEntries request);
+
+    abstract void onHeartbeat(Heartbeat request);
+
+    abstract void onInstallSnapshot(InstallSnapshot request);
+
     /**
      * Replies whether this server would vote for the sender in the sender's next term. It refuses while it hears from a
      * leader: the sender is then partitioned, removed or slow, and an election would be disruptive (section 9.6). It
      * also refuses while its log is under repair, or its vote waits for a slow disk. If the sender is not a member, the reply
      * reports its removal. That alone is no reason to refuse, because the local membership may be outdated.
      */
-    @Override
-    public void onPreVote(PreVote request) {
+    void onPreVote(PreVote request) {
         boolean granted = request.term() >= core.currentTerm()
                 && wouldVoteFor(request.last())
                 && !core.candidacy().isVotingSlowly();
@@ -184,8 +217,7 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     }
 
     /** Any role replies, whatever its term. */
-    @Override
-    public final void onRemovalInquiry(RemovalInquiry request) {
+    final void onRemovalInquiry(RemovalInquiry request) {
         boolean wouldVote = wouldVoteFor(LogPosition.ZERO);
         core.send(new RemovalReply(
                 core.currentTerm(),
@@ -200,8 +232,7 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
      * "If votedFor is null or candidateId, and candidate's log is at least as up-to-date as receiver's log, grant vote"
      * (figure 3.1). Candidates and leaders have voted for themselves.
      */
-    @Override
-    public void onRequestVote(RequestVote request) {
+    void onRequestVote(RequestVote request) {
         boolean voteAvailable = core.votedFor().map(request.from()::equals).orElse(true);
         boolean protectsLeader = core.candidacy().isBoundByLease() && !request.isRequested();
         boolean granted = voteAvailable
@@ -242,19 +273,19 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
      * leader still replicates to it. Leaders and candidates need not be members (section 4.2.2).
      */
     final boolean ignores(Message message) {
-        if (message instanceof RequestVote request) {
-            return ignores(request);
-        }
-        boolean requiresMembership = message instanceof HeartbeatReply
-                || message instanceof AppendEntriesAccepted
-                || message instanceof AppendEntriesRejected
-                || message instanceof InstallSnapshotReply
-                || message instanceof RequestVoteReply
-                || message instanceof PreVoteReply
-                || message instanceof ReadRequest;
-        return requiresMembership
-                && !log.membership().contains(message.from())
-                && !log.membershipAsOf(log.commitIndex()).membership().contains(message.from());
+        return switch (message) {
+            case RequestVote request -> ignores(request);
+            case HeartbeatReply _,
+                    AppendEntriesAccepted _,
+                    AppendEntriesRejected _,
+                    InstallSnapshotReply _,
+                    RequestVoteReply _,
+                    PreVoteReply _,
+                    ReadRequest _ ->
+                !log.membership().contains(message.from())
+                        && !log.membershipAsOf(log.commitIndex()).membership().contains(message.from());
+            default -> false;
+        };
     }
 
     /** The index of the committed membership if it omits {@code sender}; otherwise 0. */
@@ -266,51 +297,25 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     /** Granting a vote resets the election timer, as a message from the leader does (figure 3.1). */
     void onVoteGranted() {}
 
-    @Override
-    public void onPreVoteReply(PreVoteReply reply) {}
+    void onPreVoteReply(PreVoteReply reply) {}
 
-    @Override
-    public void onRequestVoteReply(RequestVoteReply reply) {}
+    void onRequestVoteReply(RequestVoteReply reply) {}
 
-    @Override
-    public void onAppendEntriesAccepted(AppendEntriesAccepted reply) {}
+    void onAppendEntriesAccepted(AppendEntriesAccepted reply) {}
 
-    @Override
-    public void onAppendEntriesRejected(AppendEntriesRejected reply) {}
+    void onAppendEntriesRejected(AppendEntriesRejected reply) {}
 
-    @Override
-    public void onHeartbeatReply(HeartbeatReply reply) {}
+    void onHeartbeatReply(HeartbeatReply reply) {}
 
-    @Override
-    public void onReadRequest(ReadRequest request) {}
+    void onReadRequest(ReadRequest request) {}
 
-    @Override
-    public void onReadReply(ReadReply reply) {}
+    void onReadReply(ReadReply reply) {}
 
-    @Override
-    public void onRepairRequest(RepairRequest request) {}
+    void onRepairRequest(RepairRequest request) {}
 
-    @Override
-    public void onRepairReply(RepairReply reply) {}
+    void onRepairReply(RepairReply reply) {}
 
-    @Override
-    public void onInstallSnapshotReply(InstallSnapshotReply reply) {}
+    void onInstallSnapshotReply(InstallSnapshotReply reply) {}
 
-    @Override
-    public void onTimeoutNow(TimeoutNow request) {}
-
-    @Override
-    public void onRemovalReply(RemovalReply reply) {
-        throw new AssertionError("not a message for the core: " + reply);
-    }
-
-    @Override
-    public void onHistoryMessage(HistoryMessage message) {
-        throw new AssertionError("not a message for the core: " + message);
-    }
-
-    @Override
-    public void onNodeMessage(NodeMessage message) {
-        throw new AssertionError("not a message for the core: " + message);
-    }
+    void onTimeoutNow(TimeoutNow request) {}
 }

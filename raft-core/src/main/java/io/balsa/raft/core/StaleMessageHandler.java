@@ -32,7 +32,7 @@ import io.balsa.raft.storage.LogPosition;
  * not look like a reply to a current request: it names no heartbeat round, log index or snapshot. For the same reason a
  * stale RequestVote gets a PreVoteReply for the old term, which counts in no election.
  */
-final class StaleMessageHandler implements Message.Handler {
+final class StaleMessageHandler {
 
     private final RaftCore core;
 
@@ -40,95 +40,57 @@ final class StaleMessageHandler implements Message.Handler {
         this.core = core;
     }
 
-    @Override
-    public void onRequestVote(RequestVote request) {
+    void handle(Message message) {
+        switch (message) {
+            case RequestVote request -> onRequestVote(request);
+            case AppendEntries request -> onAppendEntries(request);
+            case Heartbeat request -> onHeartbeat(request);
+            case InstallSnapshot request -> onInstallSnapshot(request);
+            case InstallSnapshotReply _,
+                    AppendEntriesAccepted _,
+                    AppendEntriesRejected _,
+                    HeartbeatReply _,
+                    RepairRequest _,
+                    RepairReply _ -> {}
+            // The leader that requested the transfer has been deposed.
+            case TimeoutNow _ -> {}
+            case RemovalInquiry _ -> throw new AssertionError("a removal inquiry is never stale");
+            case RemovalReply _, HistoryMessage _, NodeMessage _ ->
+                throw new AssertionError("not a message for the core: " + message);
+            case PreVote _ -> throw new AssertionError("a pre-vote is never stale");
+            case PreVoteReply _ -> throw new AssertionError("a pre-vote's reply is never stale");
+            case RequestVoteReply reply -> onRequestVoteReply(reply);
+            // The sender's read fails when it learns the new term.
+            case ReadRequest _ -> {}
+            // The index is still valid, but the read failed when the term changed.
+            case ReadReply _ -> {}
+        }
+    }
+
+    private void onRequestVote(RequestVote request) {
         core.send(new PreVoteReply(
                 core.currentTerm(), core.self(), request.from(), request.term(), /* granted= */ false));
     }
 
-    @Override
-    public void onAppendEntries(AppendEntries request) {
+    private void onAppendEntries(AppendEntries request) {
         core.send(new AppendEntriesRejected(
                 core.currentTerm(), core.self(), request.from(), AppendEntriesRejected.STALE_TERM, LogPosition.ZERO));
     }
 
-    @Override
-    public void onHeartbeat(Heartbeat request) {
+    private void onHeartbeat(Heartbeat request) {
         core.send(new HeartbeatReply(
                 core.currentTerm(), core.self(), request.from(), HeartbeatReply.STALE_TERM, core.storeId(), 0));
     }
 
-    @Override
-    public void onInstallSnapshot(InstallSnapshot request) {
+    private void onInstallSnapshot(InstallSnapshot request) {
         core.send(new InstallSnapshotReply(
                 core.currentTerm(), core.self(), request.from(), InstallSnapshotReply.STALE_TERM, 0));
     }
 
-    @Override
-    public void onInstallSnapshotReply(InstallSnapshotReply reply) {}
-
-    /** The leader that requested the transfer has been deposed. */
-    @Override
-    public void onTimeoutNow(TimeoutNow request) {}
-
-    @Override
-    public void onRemovalInquiry(RemovalInquiry request) {
-        throw new AssertionError("a removal inquiry is never stale");
-    }
-
-    @Override
-    public void onRemovalReply(RemovalReply reply) {
-        throw new AssertionError("not a message for the core: " + reply);
-    }
-
-    @Override
-    public void onHistoryMessage(HistoryMessage message) {
-        throw new AssertionError("not a message for the core: " + message);
-    }
-
-    @Override
-    public void onNodeMessage(NodeMessage message) {
-        throw new AssertionError("not a message for the core: " + message);
-    }
-
-    @Override
-    public void onPreVote(PreVote request) {
-        throw new AssertionError("a pre-vote is never stale");
-    }
-
-    @Override
-    public void onPreVoteReply(PreVoteReply reply) {
-        throw new AssertionError("a pre-vote's reply is never stale");
-    }
-
     /** The vote is stale, but the reply may still report that this candidate was removed. */
-    @Override
-    public void onRequestVoteReply(RequestVoteReply reply) {
+    private void onRequestVoteReply(RequestVoteReply reply) {
         if (core.role() == RaftRole.CANDIDATE && core.candidacy().provesVoterRemoval(reply.removedAt())) {
             core.candidacy().onRemoved();
         }
     }
-
-    @Override
-    public void onAppendEntriesAccepted(AppendEntriesAccepted reply) {}
-
-    @Override
-    public void onAppendEntriesRejected(AppendEntriesRejected reply) {}
-
-    @Override
-    public void onHeartbeatReply(HeartbeatReply reply) {}
-
-    /** The sender's read fails when it learns the new term. */
-    @Override
-    public void onReadRequest(ReadRequest request) {}
-
-    /** The index is still valid, but the read failed when the term changed. */
-    @Override
-    public void onReadReply(ReadReply reply) {}
-
-    @Override
-    public void onRepairRequest(RepairRequest request) {}
-
-    @Override
-    public void onRepairReply(RepairReply reply) {}
 }

@@ -35,9 +35,4 @@ public record AppendEntries(
     public long lastIndex() {
         return runs.isEmpty() ? previous.index() : runs.get(runs.size() - 1).lastIndex();
     }
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onAppendEntries(this);
-    }
 }

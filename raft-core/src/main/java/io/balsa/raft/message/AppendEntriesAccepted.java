@@ -15,9 +15,4 @@ public record AppendEntriesAccepted(long term, NodeId from, NodeId to, long matc
     public AppendEntriesAccepted(long term, NodeId from, NodeId to, long matchIndex) {
         this(term, from, to, matchIndex, 0);
     }
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onAppendEntriesAccepted(this);
-    }
 }

@@ -26,9 +26,4 @@ public record AppendEntriesRejected(
 
     /** The rejected index of a report of lost entries that replies to no AppendEntries. No request is rejected at index 0. */
     public static final long NO_REQUEST = 0;
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onAppendEntriesRejected(this);
-    }
 }

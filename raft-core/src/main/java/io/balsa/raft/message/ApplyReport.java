@@ -22,10 +22,4 @@ public record ApplyReport(
         long shownIndex,
         long commitIndex,
         List<Long> ledTerms)
-        implements NodeMessage {
-
-    @Override
-    public void dispatch(NodeMessage.Handler handler) {
-        handler.onApplyReport(this);
-    }
-}
+        implements NodeMessage {}

@@ -12,9 +12,4 @@ public record ChunkRequest(long term, NodeId from, NodeId to, SnapshotInfo snaps
             throw new IllegalArgumentException("the " + snapshot + " has no chunk at " + offset);
         }
     }
-
-    @Override
-    public void dispatch(NodeMessage.Handler handler) {
-        handler.onChunkRequest(this);
-    }
 }

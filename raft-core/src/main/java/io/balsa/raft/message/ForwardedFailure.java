@@ -89,9 +89,4 @@ public record ForwardedFailure(
     public boolean isPendingFor(long incarnation) {
         return id.incarnation() == ~incarnation;
     }
-
-    @Override
-    public void dispatch(NodeMessage.Handler handler) {
-        handler.onForwardedFailure(this);
-    }
 }

@@ -19,11 +19,6 @@ public record ForwardedProposal(long term, NodeId from, NodeId to, ForwardId id,
         implements NodeMessage {
 
     @Override
-    public void dispatch(NodeMessage.Handler handler) {
-        handler.onForwardedProposal(this);
-    }
-
-    @Override
     public boolean equals(Object other) {
         return other instanceof ForwardedProposal that
                 && term == that.term

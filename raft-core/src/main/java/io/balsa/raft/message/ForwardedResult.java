@@ -17,11 +17,6 @@ public record ForwardedResult(long term, NodeId from, NodeId to, ForwardId id, L
         implements NodeMessage {
 
     @Override
-    public void dispatch(NodeMessage.Handler handler) {
-        handler.onForwardedResult(this);
-    }
-
-    @Override
     public boolean equals(Object other) {
         return other instanceof ForwardedResult that
                 && term == that.term

@@ -14,11 +14,6 @@ import java.util.Objects;
 public record HashReply(long term, NodeId from, NodeId to, long incarnation, byte[] span) implements NodeMessage {
 
     @Override
-    public void dispatch(NodeMessage.Handler handler) {
-        handler.onHashReply(this);
-    }
-
-    @Override
     public boolean equals(Object other) {
         return other instanceof HashReply that
                 && term == that.term

@@ -11,10 +11,4 @@ import io.balsa.raft.cluster.NodeId;
  * @param incarnation a number that changes whenever the sender restarts or its state is replaced
  */
 public record HashReport(long term, NodeId from, NodeId to, long index, long hash, long incarnation)
-        implements NodeMessage {
-
-    @Override
-    public void dispatch(NodeMessage.Handler handler) {
-        handler.onHashReport(this);
-    }
-}
+        implements NodeMessage {}

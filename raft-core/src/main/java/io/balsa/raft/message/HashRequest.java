@@ -7,10 +7,4 @@ import io.balsa.raft.cluster.NodeId;
  *
  * @param index the checkpoint
  */
-public record HashRequest(long term, NodeId from, NodeId to, long index) implements NodeMessage {
-
-    @Override
-    public void dispatch(NodeMessage.Handler handler) {
-        handler.onHashRequest(this);
-    }
-}
+public record HashRequest(long term, NodeId from, NodeId to, long index) implements NodeMessage {}

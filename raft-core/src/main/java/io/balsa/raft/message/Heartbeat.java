@@ -9,10 +9,4 @@ import io.balsa.raft.cluster.NodeId;
  * @param round increases with each round of heartbeats. A reply that echoes it was sent after the round began, which is
  *     what a read waits for (section 6.4)
  */
-public record Heartbeat(long term, NodeId from, NodeId to, long leaderCommit, long round) implements Message {
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onHeartbeat(this);
-    }
-}
+public record Heartbeat(long term, NodeId from, NodeId to, long leaderCommit, long round) implements Message {}

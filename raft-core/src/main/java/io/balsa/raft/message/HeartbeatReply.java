@@ -21,9 +21,4 @@ public record HeartbeatReply(long term, NodeId from, NodeId to, long round, long
     public HeartbeatReply(long term, NodeId from, NodeId to, long round) {
         this(term, from, to, round, 0, 0);
     }
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onHeartbeatReply(this);
-    }
 }

@@ -12,9 +12,4 @@ public sealed interface HistoryMessage extends Message
     default long term() {
         return 0;
     }
-
-    @Override
-    default void dispatch(Handler handler) {
-        handler.onHistoryMessage(this);
-    }
 }

@@ -25,9 +25,4 @@ public record InstallSnapshot(
     public InstallSnapshot(long term, NodeId from, NodeId to, SnapshotInfo snapshot, long offset, SnapshotBytes data) {
         this(term, from, to, snapshot, offset, data, TermStarts.NONE);
     }
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onInstallSnapshot(this);
-    }
 }

@@ -28,9 +28,4 @@ public record InstallSnapshotReply(long term, NodeId from, NodeId to, LogPositio
     public long windowBytes() {
         return snapshot.equals(LogPosition.ZERO) ? received : 0;
     }
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onInstallSnapshotReply(this);
-    }
 }

@@ -75,7 +75,7 @@ public final class MessageCodec {
     /** Like {@link #encode(Message)}, with a stamp ahead of the message in the first buffer. */
     public static List<ByteBuffer> encode(byte[] stamp, Message message) {
         Encoder encoder = new Encoder(stamp);
-        message.dispatch(encoder);
+        encoder.write(message);
         return encoder.parts;
     }
 
@@ -253,8 +253,8 @@ public final class MessageCodec {
                 .putLong(message.to().value());
     }
 
-    /** Writes the one message that is dispatched to it. */
-    private static final class Encoder implements Message.Handler {
+    /** Writes one message. */
+    private static final class Encoder {
 
         private final byte[] stamp;
         private List<ByteBuffer> parts = List.of();
@@ -280,35 +280,55 @@ public final class MessageCodec {
             parts = List.of(out.flip());
         }
 
-        @Override
-        public void onPreVote(PreVote request) {
+        void write(Message any) {
+            switch (any) {
+                case AppendEntries request -> onAppendEntries(request);
+                case AppendEntriesAccepted reply -> onAppendEntriesAccepted(reply);
+                case Heartbeat request -> onHeartbeat(request);
+                case HeartbeatReply reply -> onHeartbeatReply(reply);
+                case NodeMessage message -> parts = NodeMessageCodec.encode(stamp, message);
+                case ReadRequest request -> onReadRequest(request);
+                case ReadReply reply -> onReadReply(reply);
+                case PreVote request -> onPreVote(request);
+                case PreVoteReply reply -> onPreVoteReply(reply);
+                case RequestVote request -> onRequestVote(request);
+                case RequestVoteReply reply -> onRequestVoteReply(reply);
+                case AppendEntriesRejected reply -> onAppendEntriesRejected(reply);
+                case InstallSnapshot request -> onInstallSnapshot(request);
+                case InstallSnapshotReply reply -> onInstallSnapshotReply(reply);
+                case TimeoutNow request -> onTimeoutNow(request);
+                case RepairRequest request -> onRepairRequest(request);
+                case RepairReply reply -> onRepairReply(reply);
+                case RemovalInquiry request -> onPreVote(ReleasedEncodings.carrierOf(request));
+                case RemovalReply reply -> onPreVoteReply(ReleasedEncodings.carrierOf(reply));
+                case HistoryMessage message -> write(ReleasedEncodings.carrierOf(message));
+            }
+        }
+
+        private void onPreVote(PreVote request) {
             output(put(header(PRE_VOTE, request, POSITION_BYTES), request.last()));
         }
 
-        @Override
-        public void onPreVoteReply(PreVoteReply reply) {
+        private void onPreVoteReply(PreVoteReply reply) {
             output(header(PRE_VOTE_REPLY, reply, 2 * Long.BYTES + 1)
                     .putLong(reply.requestTerm())
                     .put(flag(reply.granted()))
                     .putLong(reply.removedAt()));
         }
 
-        @Override
-        public void onRequestVote(RequestVote request) {
+        private void onRequestVote(RequestVote request) {
             output(put(header(REQUEST_VOTE, request, POSITION_BYTES + 1), request.last())
                     .put(flag(request.isRequested())));
         }
 
-        @Override
-        public void onRequestVoteReply(RequestVoteReply reply) {
+        private void onRequestVoteReply(RequestVoteReply reply) {
             output(header(REQUEST_VOTE_REPLY, reply, 1 + 2 * Long.BYTES)
                     .put(flag(reply.granted()))
                     .putLong(reply.storeId())
                     .putLong(reply.removedAt()));
         }
 
-        @Override
-        public void onAppendEntries(AppendEntries request) {
+        private void onAppendEntries(AppendEntries request) {
             ByteBuffer out = header(APPEND_ENTRIES, request, POSITION_BYTES + Long.BYTES);
             put(out, request.previous()).putLong(request.leaderCommit()).flip();
             if (request.runs().size() == 1) {
@@ -323,47 +343,40 @@ public final class MessageCodec {
             parts = all;
         }
 
-        @Override
-        public void onAppendEntriesAccepted(AppendEntriesAccepted reply) {
+        private void onAppendEntriesAccepted(AppendEntriesAccepted reply) {
             output(header(APPEND_ENTRIES_ACCEPTED, reply, 2 * Long.BYTES)
                     .putLong(reply.matchIndex())
                     .putLong(reply.storeId()));
         }
 
-        @Override
-        public void onAppendEntriesRejected(AppendEntriesRejected reply) {
+        private void onAppendEntriesRejected(AppendEntriesRejected reply) {
             ByteBuffer out = header(APPEND_ENTRIES_REJECTED, reply, Long.BYTES + POSITION_BYTES + Byte.BYTES);
             output(put(out.putLong(reply.rejectedIndex()), reply.hint()).put(flag(reply.lost())));
         }
 
-        @Override
-        public void onHeartbeat(Heartbeat request) {
+        private void onHeartbeat(Heartbeat request) {
             output(header(HEARTBEAT, request, 2 * Long.BYTES)
                     .putLong(request.leaderCommit())
                     .putLong(request.round()));
         }
 
-        @Override
-        public void onHeartbeatReply(HeartbeatReply reply) {
+        private void onHeartbeatReply(HeartbeatReply reply) {
             output(header(HEARTBEAT_REPLY, reply, 3 * Long.BYTES)
                     .putLong(reply.round())
                     .putLong(reply.storeId())
                     .putLong(reply.leasePromiseNanos()));
         }
 
-        @Override
-        public void onReadRequest(ReadRequest request) {
+        private void onReadRequest(ReadRequest request) {
             output(header(READ_REQUEST, request, Long.BYTES).putLong(request.id()));
         }
 
-        @Override
-        public void onReadReply(ReadReply reply) {
+        private void onReadReply(ReadReply reply) {
             output(header(READ_REPLY, reply, 2 * Long.BYTES).putLong(reply.id()).putLong(reply.index()));
         }
 
         /** The data are not copied. */
-        @Override
-        public void onInstallSnapshot(InstallSnapshot request) {
+        private void onInstallSnapshot(InstallSnapshot request) {
             byte[] snapshot = encode(request.snapshot());
             ByteBuffer out = header(INSTALL_SNAPSHOT, request, snapshot.length + Long.BYTES + Integer.BYTES)
                     .put(snapshot);
@@ -373,47 +386,23 @@ public final class MessageCodec {
                     ByteBuffer.wrap(request.terms().encode()));
         }
 
-        @Override
-        public void onInstallSnapshotReply(InstallSnapshotReply reply) {
+        private void onInstallSnapshotReply(InstallSnapshotReply reply) {
             ByteBuffer out = header(INSTALL_SNAPSHOT_REPLY, reply, POSITION_BYTES + Long.BYTES);
             output(put(out, reply.snapshot()).putLong(reply.received()));
         }
 
-        @Override
-        public void onTimeoutNow(TimeoutNow request) {
+        private void onTimeoutNow(TimeoutNow request) {
             output(header(TIMEOUT_NOW, request, 0));
         }
 
-        @Override
-        public void onRepairRequest(RepairRequest request) {
+        private void onRepairRequest(RepairRequest request) {
             output(header(REPAIR_REQUEST, request, Long.BYTES).putLong(request.id()));
         }
 
-        @Override
-        public void onRepairReply(RepairReply reply) {
+        private void onRepairReply(RepairReply reply) {
             output(header(REPAIR_REPLY, reply, 2 * Long.BYTES)
                     .putLong(reply.id())
                     .putLong(reply.lastIndex()));
-        }
-
-        @Override
-        public void onRemovalInquiry(RemovalInquiry request) {
-            onPreVote(ReleasedEncodings.carrierOf(request));
-        }
-
-        @Override
-        public void onRemovalReply(RemovalReply reply) {
-            onPreVoteReply(ReleasedEncodings.carrierOf(reply));
-        }
-
-        @Override
-        public void onHistoryMessage(HistoryMessage message) {
-            ReleasedEncodings.carrierOf(message).dispatch(this);
-        }
-
-        @Override
-        public void onNodeMessage(NodeMessage message) {
-            parts = NodeMessageCodec.encode(stamp, message);
         }
     }
 }

@@ -9,10 +9,4 @@ import io.balsa.raft.storage.LogPosition;
  *
  * @param last the sender's last entry
  */
-public record PreVote(long term, NodeId from, NodeId to, LogPosition last) implements Message {
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onPreVote(this);
-    }
-}
+public record PreVote(long term, NodeId from, NodeId to, LogPosition last) implements Message {}

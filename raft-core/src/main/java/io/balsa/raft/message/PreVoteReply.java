@@ -16,9 +16,4 @@ public record PreVoteReply(long term, NodeId from, NodeId to, long requestTerm, 
     public PreVoteReply(long term, NodeId from, NodeId to, long requestTerm, boolean granted) {
         this(term, from, to, requestTerm, granted, 0);
     }
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onPreVoteReply(this);
-    }
 }

@@ -8,10 +8,4 @@ import io.balsa.raft.cluster.NodeId;
  * @param id the request's id
  * @param index the read index: no entry committed before the request has a higher one
  */
-public record ReadReply(long term, NodeId from, NodeId to, long id, long index) implements Message {
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onReadReply(this);
-    }
-}
+public record ReadReply(long term, NodeId from, NodeId to, long id, long index) implements Message {}

@@ -7,10 +7,4 @@ import io.balsa.raft.cluster.NodeId;
  *
  * @param id unique for this sender, even across restarts
  */
-public record ReadRequest(long term, NodeId from, NodeId to, long id) implements Message {
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onReadRequest(this);
-    }
-}
+public record ReadRequest(long term, NodeId from, NodeId to, long id) implements Message {}

@@ -19,9 +19,4 @@ public record RemovalInquiry(NodeId from, NodeId to, long nonce) implements Mess
     public long term() {
         return 0;
     }
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onRemovalInquiry(this);
-    }
 }

@@ -10,10 +10,4 @@ import io.balsa.raft.cluster.NodeId;
  * @param removedAt the index of the sender's committed membership if that omits the receiver; otherwise 0
  */
 public record RemovalReply(long term, NodeId from, NodeId to, long nonce, boolean wouldVote, long removedAt)
-        implements Message {
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onRemovalReply(this);
-    }
-}
+        implements Message {}

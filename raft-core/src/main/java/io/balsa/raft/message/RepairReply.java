@@ -8,10 +8,4 @@ import io.balsa.raft.cluster.NodeId;
  *
  * @param id the request's id
  */
-public record RepairReply(long term, NodeId from, NodeId to, long id, long lastIndex) implements Message {
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onRepairReply(this);
-    }
-}
+public record RepairReply(long term, NodeId from, NodeId to, long id, long lastIndex) implements Message {}

@@ -8,10 +8,4 @@ import io.balsa.raft.cluster.NodeId;
  *
  * @param id random, so that a reply to an earlier incarnation of the sender is not mistaken for a current one
  */
-public record RepairRequest(long term, NodeId from, NodeId to, long id) implements Message {
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onRepairRequest(this);
-    }
-}
+public record RepairRequest(long term, NodeId from, NodeId to, long id) implements Message {}

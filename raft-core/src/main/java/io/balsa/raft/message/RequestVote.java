@@ -29,9 +29,4 @@ public record RequestVote(long term, NodeId from, NodeId to, LogPosition last, C
     public boolean isRequested() {
         return cause != Cause.TIMEOUT;
     }
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onRequestVote(this);
-    }
 }

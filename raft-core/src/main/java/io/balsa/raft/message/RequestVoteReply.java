@@ -15,9 +15,4 @@ public record RequestVoteReply(long term, NodeId from, NodeId to, boolean grante
     public RequestVoteReply(long term, NodeId from, NodeId to, boolean granted) {
         this(term, from, to, granted, 0, 0);
     }
-
-    @Override
-    public void dispatch(Handler handler) {
-        handler.onRequestVoteReply(this);
-    }
 }

@@ -16,9 +16,4 @@ public record SnapshotChunk(long term, NodeId from, NodeId to, SnapshotInfo snap
     public SnapshotChunk {
         data.requireChunkOf(snapshot, offset);
     }
-
-    @Override
-    public void dispatch(NodeMessage.Handler handler) {
-        handler.onSnapshotChunk(this);
-    }
 }

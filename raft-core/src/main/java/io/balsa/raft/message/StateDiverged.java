@@ -16,10 +16,4 @@ import io.balsa.raft.cluster.NodeId;
  */
 public record StateDiverged(
         long term, NodeId from, NodeId to, long incarnation, NodeId server, long index, long firstIndex, long lastIndex)
-        implements NodeMessage {
-
-    @Override
-    public void dispatch(NodeMessage.Handler handler) {
-        handler.onStateDiverged(this);
-    }
-}
+        implements NodeMessage {}

@@ -30,9 +30,4 @@ public record VersionReport(
             engineVersion = engineVersion.substring(0, engineVersion.offsetByCodePoints(0, MAX_ENGINE_LENGTH));
         }
     }
-
-    @Override
-    public void dispatch(NodeMessage.Handler handler) {
-        handler.onVersionReport(this);
-    }
 }

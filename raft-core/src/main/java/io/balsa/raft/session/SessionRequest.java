@@ -31,24 +31,6 @@ public sealed interface SessionRequest {
     /** The request as the payload of an entry. */
     byte[] encode();
 
-    /** Calls the method of {@code handler} for this kind of request. */
-    <R> R dispatch(Handler<R> handler);
-
-    /**
-     * One method for each kind of request.
-     *
-     * @param <R> the handler's result type
-     */
-    interface Handler<R> {
-        R onOpen(Open request);
-
-        R onKeepAlive(KeepAlive request);
-
-        R onClose(Close request);
-
-        R onCommand(Command request);
-    }
-
     /**
      * Opens a session, whose id derives from the index of this entry.
      *
@@ -68,11 +50,6 @@ public sealed interface SessionRequest {
         @Override
         public byte[] encode() {
             return begin(KIND, Long.BYTES).putLong(expiryEntries).array();
-        }
-
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onOpen(this);
         }
     }
 
@@ -98,11 +75,6 @@ public sealed interface SessionRequest {
                     .putLong(acknowledgedUpTo)
                     .array();
         }
-
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onKeepAlive(this);
-        }
     }
 
     /**
@@ -121,11 +93,6 @@ public sealed interface SessionRequest {
         @Override
         public byte[] encode() {
             return begin(KIND, Long.BYTES).putLong(session).array();
-        }
-
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onClose(this);
         }
     }
 
@@ -158,11 +125,6 @@ public sealed interface SessionRequest {
                     .putLong(acknowledgedUpTo)
                     .put(COMMAND_AT, command, command.position(), command.remaining())
                     .array();
-        }
-
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onCommand(this);
         }
     }
 

@@ -33,7 +33,7 @@ import java.util.List;
  * Formats messages, notices and server state for the golden scripts. A position is {@code index/term}, an entry is
  * {@code term:command}, and a no-op's command is {@code -}.
  */
-final class GoldenText implements Message.Handler, Notice.Handler {
+final class GoldenText {
 
     private String text = "";
 
@@ -41,13 +41,13 @@ final class GoldenText implements Message.Handler, Notice.Handler {
 
     static String of(Message message) {
         GoldenText formatter = new GoldenText();
-        message.dispatch(formatter);
+        formatter.format(message);
         return message.from() + "->" + message.to() + " " + formatter.text + " term=" + message.term();
     }
 
     static String of(Notice notice) {
         GoldenText formatter = new GoldenText();
-        notice.dispatch(formatter);
+        formatter.format(notice);
         return formatter.text;
     }
 
@@ -107,29 +107,39 @@ final class GoldenText implements Message.Handler, Notice.Handler {
         return granted ? "granted" : "refused";
     }
 
-    @Override
-    public void onPreVote(PreVote request) {
-        text = "PreVote last=" + request.last();
+    private void format(Message any) {
+        switch (any) {
+            case PreVote request -> text = "PreVote last=" + request.last();
+            case PreVoteReply reply ->
+                text = "PreVoteReply " + outcome(reply.granted())
+                        + (reply.removedAt() > 0 ? " removedAt=" + reply.removedAt() : "");
+            case RequestVote request ->
+                text = "RequestVote last=" + request.last() + (request.isRequested() ? " transfer" : "");
+            case RequestVoteReply reply -> text = "RequestVoteReply " + outcome(reply.granted());
+            case AppendEntries request -> onAppendEntries(request);
+            case AppendEntriesAccepted reply -> text = "Accepted match=" + reply.matchIndex();
+            case AppendEntriesRejected reply ->
+                text = "Rejected index=" + reply.rejectedIndex() + " hint=" + reply.hint();
+            case Heartbeat request -> text = "Heartbeat commit=" + request.leaderCommit() + " round=" + request.round();
+            case HeartbeatReply reply -> text = "HeartbeatReply round=" + reply.round();
+            case ReadRequest request -> onReadRequest(request);
+            case ReadReply reply -> text = "ReadReply index=" + reply.index();
+            case RepairRequest _ -> text = "RepairRequest";
+            case RepairReply reply -> text = "RepairReply last=" + reply.lastIndex();
+            case InstallSnapshot request ->
+                text = "InstallSnapshot last=" + request.snapshot().last() + " offset=" + request.offset() + " length="
+                        + request.data().size() + " size=" + request.snapshot().sizeBytes();
+            case InstallSnapshotReply reply ->
+                text = "InstallSnapshotReply last=" + reply.snapshot() + " received=" + reply.received();
+            case TimeoutNow _ -> text = "TimeoutNow";
+            case RemovalInquiry request -> text = request.toString();
+            case RemovalReply reply -> text = reply.toString();
+            case HistoryMessage message -> text = message.toString();
+            case NodeMessage message -> text = message.toString();
+        }
     }
 
-    @Override
-    public void onPreVoteReply(PreVoteReply reply) {
-        text = "PreVoteReply " + outcome(reply.granted())
-                + (reply.removedAt() > 0 ? " removedAt=" + reply.removedAt() : "");
-    }
-
-    @Override
-    public void onRequestVote(RequestVote request) {
-        text = "RequestVote last=" + request.last() + (request.isRequested() ? " transfer" : "");
-    }
-
-    @Override
-    public void onRequestVoteReply(RequestVoteReply reply) {
-        text = "RequestVoteReply " + outcome(reply.granted());
-    }
-
-    @Override
-    public void onAppendEntries(AppendEntries request) {
+    private void onAppendEntries(AppendEntries request) {
         List<String> entries = new ArrayList<>();
         for (EntryRun run : request.runs()) {
             run.entries().forEach(entry -> entries.add(entry(entry)));
@@ -137,111 +147,33 @@ final class GoldenText implements Message.Handler, Notice.Handler {
         text = "AppendEntries prev=" + request.previous() + " " + entries + " commit=" + request.leaderCommit();
     }
 
-    @Override
-    public void onAppendEntriesAccepted(AppendEntriesAccepted reply) {
-        text = "Accepted match=" + reply.matchIndex();
-    }
-
-    @Override
-    public void onAppendEntriesRejected(AppendEntriesRejected reply) {
-        text = "Rejected index=" + reply.rejectedIndex() + " hint=" + reply.hint();
-    }
-
-    @Override
-    public void onHeartbeat(Heartbeat request) {
-        text = "Heartbeat commit=" + request.leaderCommit() + " round=" + request.round();
-    }
-
-    @Override
-    public void onHeartbeatReply(HeartbeatReply reply) {
-        text = "HeartbeatReply round=" + reply.round();
-    }
-
-    @Override
-    public void onReadRequest(ReadRequest request) {
+    private void onReadRequest(ReadRequest request) {
         text = "ReadRequest"; // omits the random id
     }
 
-    @Override
-    public void onReadReply(ReadReply reply) {
-        text = "ReadReply index=" + reply.index();
-    }
-
-    @Override
-    public void onRepairRequest(RepairRequest request) {
-        text = "RepairRequest";
-    }
-
-    @Override
-    public void onRepairReply(RepairReply reply) {
-        text = "RepairReply last=" + reply.lastIndex();
-    }
-
-    @Override
-    public void onInstallSnapshot(InstallSnapshot request) {
-        text = "InstallSnapshot last=" + request.snapshot().last() + " offset=" + request.offset() + " length="
-                + request.data().size() + " size=" + request.snapshot().sizeBytes();
-    }
-
-    @Override
-    public void onInstallSnapshotReply(InstallSnapshotReply reply) {
-        text = "InstallSnapshotReply last=" + reply.snapshot() + " received=" + reply.received();
-    }
-
-    @Override
-    public void onTimeoutNow(TimeoutNow request) {
-        text = "TimeoutNow";
-    }
-
-    @Override
-    public void onRemovalInquiry(RemovalInquiry request) {
-        text = request.toString();
-    }
-
-    @Override
-    public void onRemovalReply(RemovalReply reply) {
-        text = reply.toString();
-    }
-
-    @Override
-    public void onHistoryMessage(HistoryMessage message) {
-        text = message.toString();
-    }
-
-    @Override
-    public void onNodeMessage(NodeMessage message) {
-        text = message.toString();
-    }
-
-    @Override
-    public void onAppended(Notice.Appended notice) {
-        text = "appends " + notice.count() + " at " + notice.firstIndex() + "/" + notice.term();
-    }
-
-    @Override
-    public void onProposalsRefused(Notice.ProposalsRefused notice) {
-        text = "refuses proposals: " + notice.reason();
-    }
-
-    @Override
-    public void onReadReady(Notice.ReadReady notice) {
-        text = "serves read " + notice.read() + " at " + notice.index();
-    }
-
-    @Override
-    public void onReadFailed(Notice.ReadFailed notice) {
-        text = "fails read " + notice.read() + ": " + notice.reason();
-    }
-
-    @Override
-    public void onRoleChanged(Notice.RoleChanged notice) {
-        text = "is " + notice.role() + " of term " + notice.term()
-                + notice.leader().map(leader -> ", led by " + leader).orElse("");
-    }
-
-    @Override
-    public void onMembershipChanged(Notice.MembershipChanged notice) {
-        text = "uses membership " + formatMembership(notice.membership()) + " at " + notice.index();
+    private void format(Notice notice) {
+        switch (notice) {
+            case Notice.Appended appended ->
+                text = "appends " + appended.count() + " at " + appended.firstIndex() + "/" + appended.term();
+            case Notice.ProposalsRefused refused -> text = "refuses proposals: " + refused.reason();
+            case Notice.ReadReady ready -> text = "serves read " + ready.read() + " at " + ready.index();
+            case Notice.ReadFailed failed -> text = "fails read " + failed.read() + ": " + failed.reason();
+            case Notice.RoleChanged changed ->
+                text = "is " + changed.role() + " of term " + changed.term()
+                        + changed.leader().map(leader -> ", led by " + leader).orElse("");
+            case Notice.MembershipChanged changed ->
+                text = "uses membership " + formatMembership(changed.membership()) + " at " + changed.index();
+            case Notice.LeaseReady ready ->
+                text = "serves read " + ready.read() + " at " + ready.index() + " by its lease";
+            case Notice.ChangeDone done ->
+                text = "completes change " + done.request() + ": " + formatMembership(done.membership());
+            case Notice.ChangeRefused refused -> text = "refuses change " + refused.request() + ": " + refused.reason();
+            case Notice.ChangeUnknown unknown -> text = "does not know the outcome of change " + unknown.request();
+            case Notice.TransferDone done -> text = "completes transfer " + done.request() + " to " + done.leader();
+            case Notice.PeerSilence silence ->
+                text = "reports " + silence.peer() + (silence.silent() ? " as silent" : " as responding");
+            case Notice.StoreLost lost -> text = "finds that " + lost.peer() + " has lost its store";
+        }
     }
 
     /** The voters, then any outgoing voters and learners. */
@@ -249,40 +181,5 @@ final class GoldenText implements Message.Handler, Notice.Handler {
         return membership.voters()
                 + (membership.isJoint() ? " outgoing=" + membership.outgoingVoters() : "")
                 + (membership.learners().isEmpty() ? "" : " learners=" + membership.learners());
-    }
-
-    @Override
-    public void onLeaseReady(Notice.LeaseReady notice) {
-        text = "serves read " + notice.read() + " at " + notice.index() + " by its lease";
-    }
-
-    @Override
-    public void onChangeDone(Notice.ChangeDone notice) {
-        text = "completes change " + notice.request() + ": " + formatMembership(notice.membership());
-    }
-
-    @Override
-    public void onChangeRefused(Notice.ChangeRefused notice) {
-        text = "refuses change " + notice.request() + ": " + notice.reason();
-    }
-
-    @Override
-    public void onChangeUnknown(Notice.ChangeUnknown notice) {
-        text = "does not know the outcome of change " + notice.request();
-    }
-
-    @Override
-    public void onTransferDone(Notice.TransferDone notice) {
-        text = "completes transfer " + notice.request() + " to " + notice.leader();
-    }
-
-    @Override
-    public void onPeerSilence(Notice.PeerSilence notice) {
-        text = "reports " + notice.peer() + (notice.silent() ? " as silent" : " as responding");
-    }
-
-    @Override
-    public void onStoreLost(Notice.StoreLost notice) {
-        text = "finds that " + notice.peer() + " has lost its store";
     }
 }

@@ -139,7 +139,7 @@ class SessionHistoryTest {
     }
 
     /** A naive reference implementation of the table. */
-    private static final class Model implements SessionRequest.Handler<String> {
+    private static final class Model {
 
         private static final class One {
             long expiry;
@@ -164,11 +164,22 @@ class SessionHistoryTest {
         String apply(long at, SessionRequest request) {
             index = at;
             sessions.values().removeIf(session -> index - session.used > session.expiry);
-            return request.dispatch(this);
+            return answer(request);
         }
 
-        @Override
-        public String onOpen(SessionRequest.Open request) {
+        private String answer(SessionRequest request) {
+            return switch (request) {
+                case SessionRequest.Open open -> onOpen(open);
+                case SessionRequest.KeepAlive alive -> onKeepAlive(alive);
+                case SessionRequest.Close close ->
+                    sessions.remove(close.session()) == null
+                            ? refused(SessionRefusal.SESSION_EXPIRED)
+                            : new SessionAnswer.Closed().toString();
+                case SessionRequest.Command command -> onCommand(command);
+            };
+        }
+
+        private String onOpen(SessionRequest.Open request) {
             if (sessions.size() == SMALL.maxSessions()) {
                 long oldest = sessions.values().stream()
                         .mapToLong(session -> session.used)
@@ -183,21 +194,12 @@ class SessionHistoryTest {
             return new SessionAnswer.Opened(index).toString();
         }
 
-        @Override
-        public String onKeepAlive(SessionRequest.KeepAlive request) {
+        private String onKeepAlive(SessionRequest.KeepAlive request) {
             One session = use(request.session(), request.acknowledgedUpTo());
             return session == null ? refused(SessionRefusal.SESSION_EXPIRED) : new SessionAnswer.KeptAlive().toString();
         }
 
-        @Override
-        public String onClose(SessionRequest.Close request) {
-            return sessions.remove(request.session()) == null
-                    ? refused(SessionRefusal.SESSION_EXPIRED)
-                    : new SessionAnswer.Closed().toString();
-        }
-
-        @Override
-        public String onCommand(SessionRequest.Command request) {
+        private String onCommand(SessionRequest.Command request) {
             One session = use(request.session(), request.acknowledgedUpTo());
             if (session == null) {
                 return refused(SessionRefusal.SESSION_EXPIRED);

@@ -26,15 +26,15 @@ final class WatchedRows {
         if (reads == null) {
             return;
         }
-        if (query instanceof Query.Get get) {
-            reads.add(keys, KeyRange.only(get.key()));
-        } else if (query instanceof Query.Scan scan) {
-            reads.add(keys, KeyRange.startingWith(scan.prefix()));
-        } else if (query instanceof Query.HolderOf lock) {
-            reads.add(holders, KeyRange.only(lock.name()));
-        } else if (query instanceof Query.RequestStatus status) {
-            reads.add(leases, KeyRange.only(status.lease()));
-            reads.add(requests, KeyRange.only(new RequestId(status.lease(), status.number())));
+        switch (query) {
+            case Query.Get get -> reads.add(keys, KeyRange.only(get.key()));
+            case Query.Scan scan -> reads.add(keys, KeyRange.startingWith(scan.prefix()));
+            case Query.HolderOf lock -> reads.add(holders, KeyRange.only(lock.name()));
+            case Query.RequestStatus status -> {
+                reads.add(leases, KeyRange.only(status.lease()));
+                reads.add(requests, KeyRange.only(new RequestId(status.lease(), status.number())));
+            }
+            default -> {}
         }
     }
 

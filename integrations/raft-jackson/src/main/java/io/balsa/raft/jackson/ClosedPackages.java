@@ -58,12 +58,14 @@ final class ClosedPackages {
                 suspects.add(0, from instanceof Class<?> type ? type : from.getClass());
             }
         }
-        if (failure instanceof InvalidDefinitionException invalid && invalid.getType() != null) {
-            suspects.add(0, invalid.getType().getRawClass());
-        } else if (failure instanceof ValueInstantiationException failed && failed.getType() != null) {
-            suspects.add(0, failed.getType().getRawClass());
-        } else if (failure instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
-            suspects.add(0, mismatch.getTargetType());
+        switch (failure) {
+            case InvalidDefinitionException invalid
+            when invalid.getType() != null -> suspects.add(0, invalid.getType().getRawClass());
+            case ValueInstantiationException failed
+            when failed.getType() != null -> suspects.add(0, failed.getType().getRawClass());
+            case MismatchedInputException mismatch
+            when mismatch.getTargetType() != null -> suspects.add(0, mismatch.getTargetType());
+            default -> {}
         }
         return suspects;
     }

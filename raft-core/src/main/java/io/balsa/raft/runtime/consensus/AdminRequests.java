@@ -45,20 +45,24 @@ public final class AdminRequests {
     }
 
     void onNotice(Notice notice) {
-        if (notice instanceof Notice.ChangeDone done
-                && waiting.remove(done.request()) instanceof AdminRequest.Change change) {
-            apply.results().completeLater(change.future(), done.membership());
-        } else if (notice instanceof Notice.TransferDone done
-                && waiting.remove(done.request()) instanceof AdminRequest.Transfer transfer) {
-            apply.results().completeLater(transfer.future(), done.leader());
-        } else if (notice instanceof Notice.ChangeRefused refused) {
-            boolean notLeader = refused.reason() == ChangeRefusal.NOT_LEADER;
-            fail(refused.request(), notLeader ? peers.notLeader() : exceptionOf(refused));
-        } else if (notice instanceof Notice.ChangeUnknown unknown) {
-            fail(
-                    unknown.request(),
-                    new OutcomeUnknownException(
-                            "the node lost its leadership, or later requests took this one's place; the membership change may still commit"));
+        switch (notice) {
+            case Notice.ChangeDone done
+            when waiting.remove(done.request()) instanceof AdminRequest.Change change ->
+                apply.results().completeLater(change.future(), done.membership());
+            case Notice.TransferDone done
+            when waiting.remove(done.request()) instanceof AdminRequest.Transfer transfer ->
+                apply.results().completeLater(transfer.future(), done.leader());
+            case Notice.ChangeRefused refused -> {
+                boolean notLeader = refused.reason() == ChangeRefusal.NOT_LEADER;
+                fail(refused.request(), notLeader ? peers.notLeader() : exceptionOf(refused));
+            }
+            case Notice.ChangeUnknown unknown -> {
+                fail(
+                        unknown.request(),
+                        new OutcomeUnknownException(
+                                "the node lost its leadership, or later requests took this one's place; the membership change may still commit"));
+            }
+            default -> {}
         }
     }
 

@@ -108,17 +108,19 @@ public final class Requests {
     }
 
     private void onNotice(Notice notice) {
-        if (notice instanceof Notice.Appended added) {
-            onAppended(added);
-        } else if (notice instanceof Notice.ProposalsRefused refused) {
-            onRefused(takeProposed(refused.batch()).rest(), refusal(refused.reason()));
-        } else if (notice instanceof Notice.ReadReady ready) {
-            apply.reads().readAt(ready.index(), take(ready.read()), Optional.empty());
-        } else if (notice instanceof Notice.LeaseReady ready) {
-            apply.reads()
-                    .readAt(ready.index(), take(ready.read()), Optional.of(leadership.leaseUntil(ready.untilNanos())));
-        } else if (notice instanceof Notice.ReadFailed failed) {
-            onReadFailed(failed);
+        switch (notice) {
+            case Notice.Appended added -> onAppended(added);
+            case Notice.ProposalsRefused refused ->
+                onRefused(takeProposed(refused.batch()).rest(), refusal(refused.reason()));
+            case Notice.ReadReady ready -> apply.reads().readAt(ready.index(), take(ready.read()), Optional.empty());
+            case Notice.LeaseReady ready ->
+                apply.reads()
+                        .readAt(
+                                ready.index(),
+                                take(ready.read()),
+                                Optional.of(leadership.leaseUntil(ready.untilNanos())));
+            case Notice.ReadFailed failed -> onReadFailed(failed);
+            default -> {}
         }
     }
 

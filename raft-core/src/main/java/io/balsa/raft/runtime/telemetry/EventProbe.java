@@ -72,18 +72,24 @@ public final class EventProbe implements Probe {
             roles.begin(core);
             log.begin(core);
         }
-        if (input instanceof Input.Received received) {
-            if (isDetailed()) {
-                messages().onReceived(core, received.message());
+        switch (input) {
+            case Input.Received received -> {
+                if (isDetailed()) {
+                    messages().onReceived(core, received.message());
+                }
+                roles.onMessage(received.message());
             }
-            roles.onMessage(received.message());
-        } else if (input instanceof Input.Unreachable unreachable) {
-            if (isDetailed()) {
-                messages().onUnreachable(unreachable.peer());
+            case Input.Unreachable unreachable -> {
+                if (isDetailed()) {
+                    messages().onUnreachable(unreachable.peer());
+                }
             }
-        } else if (input instanceof Input.DiskSpaceChanged disk && !disk.hasSpace()) {
-            emitter.emit(new ProblemEvent.Warning(
-                    emitter.origin(), "disk", "the disk is full; the node rejects commands", Map.of()));
+            case Input.DiskSpaceChanged disk
+            when !disk.hasSpace() -> {
+                emitter.emit(new ProblemEvent.Warning(
+                        emitter.origin(), "disk", "the disk is full; the node rejects commands", Map.of()));
+            }
+            default -> {}
         }
     }
 

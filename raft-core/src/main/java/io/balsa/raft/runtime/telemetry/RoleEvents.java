@@ -75,16 +75,16 @@ final class RoleEvents {
     void onReady(Ready ready) {
         for (int i = 0; i < ready.notices().size(); i++) {
             Notice notice = ready.notices().get(i);
-            if (notice instanceof Notice.RoleChanged changed) {
-                onRoleChanged(changed);
-            } else if (notice instanceof Notice.MembershipChanged changed) {
-                onMembershipChanged(changed);
-            } else if (notice instanceof Notice.PeerSilence silence) {
-                onPeerSilence(silence);
-            } else if (notice instanceof Notice.StoreLost lost) {
-                warn(
-                        "peer",
-                        "node " + lost.peer().value() + " has lost its store, and has no vote until it has caught up");
+            switch (notice) {
+                case Notice.RoleChanged changed -> onRoleChanged(changed);
+                case Notice.MembershipChanged changed -> onMembershipChanged(changed);
+                case Notice.PeerSilence silence -> onPeerSilence(silence);
+                case Notice.StoreLost lost ->
+                    warn(
+                            "peer",
+                            "node " + lost.peer().value()
+                                    + " has lost its store, and has no vote until it has caught up");
+                default -> {}
             }
         }
         isToTakeOver = false;

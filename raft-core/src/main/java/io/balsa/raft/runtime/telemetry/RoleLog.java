@@ -24,14 +24,12 @@ public final class RoleLog {
     }
 
     public void onNotice(Notice notice) {
-        if (notice instanceof Notice.RoleChanged changed) {
-            onRoleChanged(changed);
-        } else if (notice instanceof Notice.MembershipChanged changed) {
-            onMembershipChanged(changed);
-        } else if (notice instanceof Notice.PeerSilence silence && logsSilence) {
-            onPeerSilence(silence);
-        } else if (notice instanceof Notice.StoreLost lost) {
-            onStoreLost(lost);
+        switch (notice) {
+            case Notice.RoleChanged changed -> onRoleChanged(changed);
+            case Notice.MembershipChanged changed -> onMembershipChanged(changed);
+            case Notice.PeerSilence silence when logsSilence -> onPeerSilence(silence);
+            case Notice.StoreLost lost -> onStoreLost(lost);
+            default -> {}
         }
     }
 

@@ -25,14 +25,15 @@ final class Traffic {
     private record Message(NodeId peer, String kind) {}
 
     synchronized void accept(RaftEvent event) {
-        if (event instanceof MessageEvent.Sending message) {
-            sent.merge(new Message(message.to(), message.messageType()), 1L, Long::sum);
-        } else if (event instanceof MessageEvent.Received message) {
-            received.merge(new Message(message.from(), message.messageType()), 1L, Long::sum);
-        } else if (event instanceof LogEvent.Committed committed) {
-            commitMillis.add(committed.duration().toNanos() / NANOS_PER_MILLI);
-        } else if (event instanceof EntryEvent.Received entry) {
-            appended(entry.index(), entry.term());
+        switch (event) {
+            case MessageEvent.Sending message ->
+                sent.merge(new Message(message.to(), message.messageType()), 1L, Long::sum);
+            case MessageEvent.Received message ->
+                received.merge(new Message(message.from(), message.messageType()), 1L, Long::sum);
+            case LogEvent.Committed committed ->
+                commitMillis.add(committed.duration().toNanos() / NANOS_PER_MILLI);
+            case EntryEvent.Received entry -> appended(entry.index(), entry.term());
+            default -> {}
         }
     }
 

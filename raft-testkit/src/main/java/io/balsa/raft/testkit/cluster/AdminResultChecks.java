@@ -166,32 +166,38 @@ final class AdminResultChecks {
                     "A1",
                     "an operator asked to " + request.description() + ", which must be refused, and got " + result);
         }
-        if (result instanceof Membership membership) {
-            if (!tracker.wasCommitted(membership) || membership.isJoint()) {
-                throw new Violation(
-                        "R6",
-                        "an operator asked to " + request.description() + " and got an uncommitted result: "
-                                + membership);
+        switch (result) {
+            case Membership membership -> {
+                if (!tracker.wasCommitted(membership) || membership.isJoint()) {
+                    throw new Violation(
+                            "R6",
+                            "an operator asked to " + request.description() + " and got an uncommitted result: "
+                                    + membership);
+                }
+                boolean matchesTarget = !request.mustMatchTarget()
+                        || request.target()
+                                .map(target -> TargetMembership.isFulfilledBy(target, membership))
+                                .orElse(true);
+                if (!matchesTarget) {
+                    throw new Violation(
+                            "R6", "an operator asked to " + request.description() + " and got " + membership);
+                }
             }
-            boolean matchesTarget = !request.mustMatchTarget()
-                    || request.target()
-                            .map(target -> TargetMembership.isFulfilledBy(target, membership))
-                            .orElse(true);
-            if (!matchesTarget) {
-                throw new Violation("R6", "an operator asked to " + request.description() + " and got " + membership);
+            case NodeId leader -> {
+                if (tracker.lastTermLed(leader) <= term) {
+                    throw new Violation(
+                            "R6", "a transfer returned " + leader + ", which has not led any term after " + term);
+                }
             }
-        } else if (result instanceof NodeId leader) {
-            if (tracker.lastTermLed(leader) <= term) {
-                throw new Violation(
-                        "R6", "a transfer returned " + leader + ", which has not led any term after " + term);
+            case SnapshotInfo snapshot -> {
+                if (!snapshot.membership().equals(tracker.committedAt(snapshot.index()))) {
+                    throw new Violation(
+                            "M8",
+                            snapshot + " holds " + snapshot.membership() + " instead of "
+                                    + tracker.committedAt(snapshot.index()));
+                }
             }
-        } else if (result instanceof SnapshotInfo snapshot) {
-            if (!snapshot.membership().equals(tracker.committedAt(snapshot.index()))) {
-                throw new Violation(
-                        "M8",
-                        snapshot + " holds " + snapshot.membership() + " instead of "
-                                + tracker.committedAt(snapshot.index()));
-            }
+            default -> {}
         }
     }
 

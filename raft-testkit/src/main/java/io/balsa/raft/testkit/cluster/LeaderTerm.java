@@ -148,12 +148,11 @@ final class LeaderTerm {
             }
         }
         for (Notice notice : ready.notices()) {
-            if (notice instanceof Notice.ChangeDone done) {
-                onAnswered(done.request());
-            } else if (notice instanceof Notice.ChangeRefused refused) {
-                onAnswered(refused.request());
-            } else if (notice instanceof Notice.ChangeUnknown unknown) {
-                onAnswered(unknown.request());
+            switch (notice) {
+                case Notice.ChangeDone done -> onAnswered(done.request());
+                case Notice.ChangeRefused refused -> onAnswered(refused.request());
+                case Notice.ChangeUnknown unknown -> onAnswered(unknown.request());
+                default -> {}
             }
         }
         if (!overtaken.isEmpty()) {

@@ -391,18 +391,20 @@ final class RunObserver implements SimulatedNetwork.Watcher {
                 InvalidCommands.checkAppended(server, ready);
             }
             for (Notice notice : ready.notices()) {
-                if (notice instanceof Notice.RoleChanged change && change.role() == RaftRole.LEADER) {
-                    oracle.fullCheck();
-                    nemesis().onLeader(server);
-                    operator().onLeader();
-                    witnesses.ifPresent(own -> own.onLeader(server));
-                } else if (notice instanceof Notice.MembershipChanged change
-                        && change.membership().isJoint()) {
-                    operator().onJointMembership(server, ready.role() == RaftRole.LEADER);
-                } else if (notice instanceof Notice.StoreLost lost) {
-                    operator().onStoreLost(server, lost);
-                } else if (notice instanceof Notice.LeaseReady) {
-                    nemesis().onLeaseGranted(server);
+                switch (notice) {
+                    case Notice.RoleChanged change
+                    when change.role() == RaftRole.LEADER -> {
+                        oracle.fullCheck();
+                        nemesis().onLeader(server);
+                        operator().onLeader();
+                        witnesses.ifPresent(own -> own.onLeader(server));
+                    }
+                    case Notice.MembershipChanged change
+                    when change.membership().isJoint() ->
+                        operator().onJointMembership(server, ready.role() == RaftRole.LEADER);
+                    case Notice.StoreLost lost -> operator().onStoreLost(server, lost);
+                    case Notice.LeaseReady _ -> nemesis().onLeaseGranted(server);
+                    default -> {}
                 }
             }
             counters.onReady(server.id(), ready);

@@ -69,18 +69,17 @@ final class TargetMembership {
     /** Adds the parts of an earlier change that are not yet in effect. */
     TargetMembership withRemainingSteps(MembershipChange earlier) {
         for (MembershipChange.Step step : earlier.steps()) {
-            if (step instanceof MembershipChange.Add add) {
-                Member existing = members.getOrDefault(add.member().id(), add.member());
-                remove(existing.id()).add(existing.withAddress(add.member().address()), add.asVoter());
-            } else if (step instanceof MembershipChange.Remove remove) {
-                remove(remove.id());
-            } else if (step instanceof MembershipChange.Promote promote && members.containsKey(promote.id())) {
-                promote(promote.id());
-            } else if (step instanceof MembershipChange.Demote demote && members.containsKey(demote.id())) {
-                demote(demote.id());
-            } else if (step instanceof MembershipChange.Alter alter
-                    && members.containsKey(alter.member().id())) {
-                alter(alter.member());
+            switch (step) {
+                case MembershipChange.Add add -> {
+                    Member existing = members.getOrDefault(add.member().id(), add.member());
+                    remove(existing.id()).add(existing.withAddress(add.member().address()), add.asVoter());
+                }
+                case MembershipChange.Remove remove -> remove(remove.id());
+                case MembershipChange.Promote promote when members.containsKey(promote.id()) -> promote(promote.id());
+                case MembershipChange.Demote demote when members.containsKey(demote.id()) -> demote(demote.id());
+                case MembershipChange.Alter alter
+                when members.containsKey(alter.member().id()) -> alter(alter.member());
+                default -> {}
             }
         }
         return this;

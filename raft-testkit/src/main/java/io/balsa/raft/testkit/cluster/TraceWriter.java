@@ -41,17 +41,17 @@ final class TraceWriter {
             world.log(server, () -> "appends " + run);
         }
         for (Notice notice : ready.notices()) {
-            if (notice instanceof Notice.RoleChanged change) {
-                world.log(server, () -> describe(change));
-            } else if (notice instanceof Notice.ReadFailed failed) {
-                world.log(server, () -> "cannot serve a read: " + failed.reason());
-            } else if (notice instanceof Notice.MembershipChanged change) {
-                world.log(
-                        server,
-                        () -> "has the membership " + describe(change.membership()) + " from " + change.index()
-                                + " on");
-            } else if (notice instanceof Notice.StoreLost lost) {
-                world.log(server, () -> "finds that " + lost.peer() + " has a new store id");
+            switch (notice) {
+                case Notice.RoleChanged change -> world.log(server, () -> describe(change));
+                case Notice.ReadFailed failed -> world.log(server, () -> "cannot serve a read: " + failed.reason());
+                case Notice.MembershipChanged change ->
+                    world.log(
+                            server,
+                            () -> "has the membership " + describe(change.membership()) + " from " + change.index()
+                                    + " on");
+                case Notice.StoreLost lost ->
+                    world.log(server, () -> "finds that " + lost.peer() + " has a new store id");
+                default -> {}
             }
         }
         SnapshotWork work = ready.snapshots();

@@ -128,15 +128,16 @@ final class WitnessRun {
         if (!sender.isWitness()) {
             return;
         }
-        if (message instanceof InstallSnapshot chunk
-                && chunk.data().size() > 0) { // an empty chunk only asks for an offset
-
-            throw new Violation("X2", "a witness sends " + message);
-        } else if (message instanceof TimeoutNow) {
-            count(WitnessCounter.TRANSFERS);
-        } else if (message instanceof AppendEntries request
-                && request.runs().stream().anyMatch(entries -> entries.kind() == EntryKind.COMMAND)) {
-            count(WitnessCounter.COMMANDS_SUPPLIED);
+        switch (message) {
+            case InstallSnapshot chunk
+            when chunk.data().size() > 0 -> { // an empty chunk only asks for an offset
+                throw new Violation("X2", "a witness sends " + message);
+            }
+            case TimeoutNow _ -> count(WitnessCounter.TRANSFERS);
+            case AppendEntries request
+            when request.runs().stream().anyMatch(entries -> entries.kind() == EntryKind.COMMAND) ->
+                count(WitnessCounter.COMMANDS_SUPPLIED);
+            default -> {}
         }
     }
 

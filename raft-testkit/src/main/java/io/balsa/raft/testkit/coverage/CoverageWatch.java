@@ -220,28 +220,33 @@ public final class CoverageWatch {
 
     /** Called before a server's core steps this input. */
     public void onStep(NodeId id, RaftCore core, Input input) {
-        input.dispatch(marks);
+        marks.onInput(input);
         WatchedServer server = server(id);
         snapshots.onStep(server, core, input);
-        if (input instanceof Input.Received delivered) {
-            onReceived(server, core, delivered.message());
-        } else if (input instanceof Input.TimePassed time) {
-            server.nowNanos = time.nowNanos();
-            if (time.nowNanos() - core.nextDeadlineNanos() > electionTimeoutNanos) {
-                coverage.count(Counter.LATE_TIMERS);
+        switch (input) {
+            case Input.Received delivered -> onReceived(server, core, delivered.message());
+            case Input.TimePassed time -> {
+                server.nowNanos = time.nowNanos();
+                if (time.nowNanos() - core.nextDeadlineNanos() > electionTimeoutNanos) {
+                    coverage.count(Counter.LATE_TIMERS);
+                }
             }
-        } else if (input instanceof Input.ReadRequested) {
-            onReadRequested(core);
-        } else if (input instanceof Input.PeerGone gone && core.leader().equals(Optional.of(gone.peer()))) {
-            boolean leads = server(gone.peer()).role == RaftRole.LEADER;
-            coverage.count(leads ? Counter.LEADERS_FALSELY_GONE : Counter.LEADERS_GONE);
-        } else if (input instanceof Input.DiskSpaceChanged disk && disk.hasSpace()) {
-            coverage.count(Counter.DISK_FULL_RECOVERED); // free space is only reported after a full disk
+            case Input.ReadRequested _ -> onReadRequested(core);
+            case Input.PeerGone gone
+            when core.leader().equals(Optional.of(gone.peer())) -> {
+                boolean leads = server(gone.peer()).role == RaftRole.LEADER;
+                coverage.count(leads ? Counter.LEADERS_FALSELY_GONE : Counter.LEADERS_GONE);
+            }
+            case Input.DiskSpaceChanged disk
+            when disk.hasSpace() -> {
+                coverage.count(Counter.DISK_FULL_RECOVERED); // free space is only reported after a full disk
+            }
+            default -> {}
         }
     }
 
     private void onReceived(WatchedServer server, RaftCore core, Message message) {
-        message.dispatch(received);
+        received.mark(message);
         long termsLate = core.currentTerm() - message.term();
         if (termsLate >= 1) {
             coverage.count(Counter.MESSAGES_A_TERM_LATE);
@@ -249,14 +254,12 @@ public final class CoverageWatch {
         if (termsLate >= 2) {
             coverage.count(Counter.MESSAGES_TERMS_LATE);
         }
-        if (message instanceof PreVote request) {
-            server.preVoteRefusalCounters.add(refusalCounter(core, request));
-        } else if (message instanceof ReadRequest && termsLate == 0) {
-            onReadRequested(core);
-        } else if (message instanceof InstallSnapshot chunk) {
-            snapshots.onArrived(server, core, chunk);
-        } else if (message instanceof Heartbeat heartbeat && termsLate <= 0) {
-            onHeartbeat(server, core, heartbeat);
+        switch (message) {
+            case PreVote request -> server.preVoteRefusalCounters.add(refusalCounter(core, request));
+            case ReadRequest _ when termsLate == 0 -> onReadRequested(core);
+            case InstallSnapshot chunk -> snapshots.onArrived(server, core, chunk);
+            case Heartbeat heartbeat when termsLate <= 0 -> onHeartbeat(server, core, heartbeat);
+            default -> {}
         }
     }
 
@@ -302,18 +305,18 @@ public final class CoverageWatch {
         onCommitted(server, ready);
         memberships.onReady(server, ready);
         for (Notice notice : ready.notices()) {
-            notice.dispatch(marks);
-            if (notice instanceof Notice.RoleChanged change) {
-                elections.onRoleChanged(server, change, byNumber);
-            } else if (notice instanceof Notice.Appended appended) {
-                server.lastProposedIndex = appended.firstIndex() + appended.count() - 1;
-            } else if (notice instanceof Notice.ReadReady) {
-                coverage.count(ready.role() == RaftRole.LEADER ? Counter.READS_BY_INDEX : Counter.READS_BY_FOLLOWERS);
-            } else if (notice instanceof Notice.TransferDone) {
-                coverage.count(Counter.TRANSFERS);
-            } else if (notice instanceof Notice.ChangeRefused refused
-                    && refused.reason() == ChangeRefusal.TRANSFER_TIMED_OUT) {
-                coverage.count(Counter.TRANSFERS_ABORTED);
+            marks.onNotice(notice);
+            switch (notice) {
+                case Notice.RoleChanged change -> elections.onRoleChanged(server, change, byNumber);
+                case Notice.Appended appended ->
+                    server.lastProposedIndex = appended.firstIndex() + appended.count() - 1;
+                case Notice.ReadReady _ ->
+                    coverage.count(
+                            ready.role() == RaftRole.LEADER ? Counter.READS_BY_INDEX : Counter.READS_BY_FOLLOWERS);
+                case Notice.TransferDone _ -> coverage.count(Counter.TRANSFERS);
+                case Notice.ChangeRefused refused
+                when refused.reason() == ChangeRefusal.TRANSFER_TIMED_OUT -> coverage.count(Counter.TRANSFERS_ABORTED);
+                default -> {}
             }
         }
         for (Message message : ready.messages()) {
@@ -364,26 +367,30 @@ public final class CoverageWatch {
 
     /** Called before a server sends this message. */
     public void onSent(Message message) {
-        message.dispatch(sent);
-        if (message instanceof RequestVoteReply reply && !reply.granted()) {
-            HardState state = server(reply.from()).hardState;
-            if (state.currentTerm() == reply.term()
-                    && state.votedFor().isPresent()
-                    && !state.votedFor().get().equals(reply.to())) {
-                elections.onContested(reply.term());
+        sent.mark(message);
+        switch (message) {
+            case RequestVoteReply reply
+            when !reply.granted() -> {
+                HardState state = server(reply.from()).hardState;
+                if (state.currentTerm() == reply.term()
+                        && state.votedFor().isPresent()
+                        && !state.votedFor().get().equals(reply.to())) {
+                    elections.onContested(reply.term());
+                }
             }
-        } else if (message instanceof InstallSnapshot chunk) {
-            snapshots.onSent(chunk, server(chunk.to()));
-        } else if (message instanceof AppendEntriesAccepted reply) {
-            WatchedServer follower = server(reply.from());
-            follower.acknowledgedTerm = reply.term();
-            follower.acknowledgedIndex = reply.matchIndex();
+            case InstallSnapshot chunk -> snapshots.onSent(chunk, server(chunk.to()));
+            case AppendEntriesAccepted reply -> {
+                WatchedServer follower = server(reply.from());
+                follower.acknowledgedTerm = reply.term();
+                follower.acknowledgedIndex = reply.matchIndex();
+            }
+            default -> {}
         }
     }
 
     /** Called before the delivery of a message that bypasses the core. */
     public void onDelivered(NodeMessage message) {
-        received.onNodeMessage(message);
+        received.mark(message);
     }
 
     /** Adds the counts that are only known at the end of the run. */

@@ -9,7 +9,7 @@ import io.balsa.raft.core.Notice;
  * Records the marks of inputs, notices and roles. Adding a kind of event breaks the compilation of this class until the
  * kind has a mark.
  */
-final class EventMarks implements Input.Handler, Notice.Handler {
+final class EventMarks {
 
     private final Coverage coverage;
 
@@ -74,189 +74,75 @@ final class EventMarks implements Input.Handler, Notice.Handler {
                 });
     }
 
-    @Override
-    public void onStarted(Input.Started input) {
-        coverage.see(Mark.INPUT_STARTED);
+    void onInput(Input input) {
+        switch (input) {
+            case Input.Started _ -> coverage.see(Mark.INPUT_STARTED);
+            case Input.TimePassed _ -> coverage.see(Mark.INPUT_TIME_PASSED);
+            case Input.Received _ -> coverage.see(Mark.INPUT_RECEIVED);
+            case Input.Proposed _ -> coverage.see(Mark.INPUT_PROPOSED);
+            case Input.ReadRequested _ -> coverage.see(Mark.INPUT_READ_REQUESTED);
+            case Input.CommitAwaited _ -> coverage.see(Mark.INPUT_COMMIT_AWAITED);
+            case Input.Persisted _ -> coverage.see(Mark.INPUT_PERSISTED);
+            case Input.DiskSpaceChanged _ -> coverage.see(Mark.INPUT_ROOM_CHANGED);
+            case Input.Loaded _ -> coverage.see(Mark.INPUT_LOADED);
+            case Input.Unreachable _ -> coverage.see(Mark.INPUT_UNREACHABLE);
+            case Input.PeerGone _ -> coverage.see(Mark.INPUT_PEER_GONE);
+            case Input.ChunkLoaded _ -> coverage.see(Mark.INPUT_PIECE_LOADED);
+            case Input.ChunkStored _ -> coverage.see(Mark.INPUT_PIECE_STORED);
+            case Input.SnapshotReceived _ -> coverage.see(Mark.INPUT_SNAPSHOT_RECEIVED);
+            case Input.SnapshotTaken _ -> coverage.see(Mark.INPUT_SNAPSHOT_TAKEN);
+            case Input.ChangeRequested _ -> coverage.see(Mark.INPUT_CHANGE_REQUESTED);
+            case Input.TransferRequested _ -> coverage.see(Mark.INPUT_TRANSFER_REQUESTED);
+            case Input.InitialStores _ -> coverage.see(Mark.INPUT_INITIAL_STORES);
+            case Input.SeatConfirmed _ -> coverage.see(Mark.INPUT_SEAT_CONFIRMED);
+            case Input.FirstEntryChosen _ -> coverage.see(Mark.INPUT_FIRST_ENTRY_CHOSEN);
+            case Input.PreVoteSwitched _ -> coverage.see(Mark.INPUT_PRE_VOTE_SWITCHED);
+            case Input.WindowChanged _ -> coverage.see(Mark.INPUT_WINDOW_CHANGED);
+            case Input.FromHost host -> onFromHost(host);
+        }
     }
 
-    @Override
-    public void onTimePassed(Input.TimePassed input) {
-        coverage.see(Mark.INPUT_TIME_PASSED);
-    }
-
-    @Override
-    public void onReceived(Input.Received input) {
-        coverage.see(Mark.INPUT_RECEIVED);
-    }
-
-    @Override
-    public void onProposed(Input.Proposed input) {
-        coverage.see(Mark.INPUT_PROPOSED);
-    }
-
-    @Override
-    public void onReadRequested(Input.ReadRequested input) {
-        coverage.see(Mark.INPUT_READ_REQUESTED);
-    }
-
-    @Override
-    public void onCommitAwaited(Input.CommitAwaited input) {
-        coverage.see(Mark.INPUT_COMMIT_AWAITED);
-    }
-
-    @Override
-    public void onPersisted(Input.Persisted input) {
-        coverage.see(Mark.INPUT_PERSISTED);
-    }
-
-    @Override
-    public void onDiskSpaceChanged(Input.DiskSpaceChanged input) {
-        coverage.see(Mark.INPUT_ROOM_CHANGED);
-    }
-
-    @Override
-    public void onLoaded(Input.Loaded input) {
-        coverage.see(Mark.INPUT_LOADED);
-    }
-
-    @Override
-    public void onUnreachable(Input.Unreachable input) {
-        coverage.see(Mark.INPUT_UNREACHABLE);
-    }
-
-    @Override
-    public void onPeerGone(Input.PeerGone input) {
-        coverage.see(Mark.INPUT_PEER_GONE);
-    }
-
-    @Override
-    public void onChunkLoaded(Input.ChunkLoaded input) {
-        coverage.see(Mark.INPUT_PIECE_LOADED);
-    }
-
-    @Override
-    public void onChunkStored(Input.ChunkStored input) {
-        coverage.see(Mark.INPUT_PIECE_STORED);
-    }
-
-    @Override
-    public void onSnapshotReceived(Input.SnapshotReceived input) {
-        coverage.see(Mark.INPUT_SNAPSHOT_RECEIVED);
-    }
-
-    @Override
-    public void onSnapshotTaken(Input.SnapshotTaken input) {
-        coverage.see(Mark.INPUT_SNAPSHOT_TAKEN);
-    }
-
-    @Override
-    public void onChangeRequested(Input.ChangeRequested input) {
-        coverage.see(Mark.INPUT_CHANGE_REQUESTED);
-    }
-
-    @Override
-    public void onTransferRequested(Input.TransferRequested input) {
-        coverage.see(Mark.INPUT_TRANSFER_REQUESTED);
-    }
-
-    @Override
-    public void onInitialStores(Input.InitialStores input) {
-        coverage.see(Mark.INPUT_INITIAL_STORES);
-    }
-
-    @Override
-    public void onSeatConfirmed(Input.SeatConfirmed input) {
-        coverage.see(Mark.INPUT_SEAT_CONFIRMED);
-    }
-
-    @Override
-    public void onFirstEntryChosen(Input.FirstEntryChosen input) {
-        coverage.see(Mark.INPUT_FIRST_ENTRY_CHOSEN);
-    }
-
-    @Override
-    public void onPreVoteSwitched(Input.PreVoteSwitched input) {
-        coverage.see(Mark.INPUT_PRE_VOTE_SWITCHED);
-    }
-
-    @Override
-    public void onWindowChanged(Input.WindowChanged input) {
-        coverage.see(Mark.INPUT_WINDOW_CHANGED);
-    }
-
-    @Override
-    public void onFromHost(Input.FromHost input) {
+    private void onFromHost(Input.FromHost input) {
         if (!(input instanceof Input.SpaceNeeded || input instanceof Input.FloorReached)) {
             throw new AssertionError("a standalone node got " + input);
         }
     }
 
-    @Override
-    public void onAppended(Notice.Appended notice) {
-        coverage.see(Mark.NOTICE_APPENDED);
+    void onNotice(Notice notice) {
+        switch (notice) {
+            case Notice.Appended _ -> coverage.see(Mark.NOTICE_APPENDED);
+            case Notice.ProposalsRefused refused -> onProposalsRefused(refused);
+            case Notice.ReadReady _ -> coverage.see(Mark.NOTICE_READ_READY);
+            case Notice.ReadFailed failed -> onReadFailed(failed);
+            case Notice.RoleChanged changed -> onRoleChanged(changed);
+            case Notice.MembershipChanged _ -> coverage.see(Mark.NOTICE_MEMBERSHIP_CHANGED);
+            case Notice.LeaseReady _ -> coverage.see(Mark.NOTICE_LEASE_READY);
+            case Notice.ChangeDone _ -> coverage.see(Mark.NOTICE_CHANGE_DONE);
+            case Notice.ChangeRefused refused -> onChangeRefused(refused);
+            case Notice.ChangeUnknown _ -> coverage.see(Mark.NOTICE_CHANGE_UNKNOWN);
+            case Notice.TransferDone _ -> coverage.see(Mark.NOTICE_TRANSFER_DONE);
+            case Notice.PeerSilence _ -> coverage.see(Mark.NOTICE_PEER_SILENCE);
+            case Notice.StoreLost _ -> coverage.see(Mark.NOTICE_STORE_LOST);
+        }
     }
 
-    @Override
-    public void onProposalsRefused(Notice.ProposalsRefused notice) {
+    private void onProposalsRefused(Notice.ProposalsRefused notice) {
         coverage.see(Mark.NOTICE_PROPOSALS_REFUSED);
         onRefusal(notice.reason());
     }
 
-    @Override
-    public void onReadReady(Notice.ReadReady notice) {
-        coverage.see(Mark.NOTICE_READ_READY);
-    }
-
-    @Override
-    public void onReadFailed(Notice.ReadFailed notice) {
+    private void onReadFailed(Notice.ReadFailed notice) {
         coverage.see(Mark.NOTICE_READ_FAILED);
         onRefusal(notice.reason());
     }
 
-    @Override
-    public void onRoleChanged(Notice.RoleChanged notice) {
+    private void onRoleChanged(Notice.RoleChanged notice) {
         coverage.see(Mark.NOTICE_ROLE_CHANGED);
         onRole(notice.role());
     }
 
-    @Override
-    public void onMembershipChanged(Notice.MembershipChanged notice) {
-        coverage.see(Mark.NOTICE_MEMBERSHIP_CHANGED);
-    }
-
-    @Override
-    public void onLeaseReady(Notice.LeaseReady notice) {
-        coverage.see(Mark.NOTICE_LEASE_READY);
-    }
-
-    @Override
-    public void onChangeDone(Notice.ChangeDone notice) {
-        coverage.see(Mark.NOTICE_CHANGE_DONE);
-    }
-
-    @Override
-    public void onChangeRefused(Notice.ChangeRefused notice) {
+    private void onChangeRefused(Notice.ChangeRefused notice) {
         coverage.see(Mark.NOTICE_CHANGE_REFUSED);
         onRefusal(notice.reason());
-    }
-
-    @Override
-    public void onChangeUnknown(Notice.ChangeUnknown notice) {
-        coverage.see(Mark.NOTICE_CHANGE_UNKNOWN);
-    }
-
-    @Override
-    public void onTransferDone(Notice.TransferDone notice) {
-        coverage.see(Mark.NOTICE_TRANSFER_DONE);
-    }
-
-    @Override
-    public void onPeerSilence(Notice.PeerSilence notice) {
-        coverage.see(Mark.NOTICE_PEER_SILENCE);
-    }
-
-    @Override
-    public void onStoreLost(Notice.StoreLost notice) {
-        coverage.see(Mark.NOTICE_STORE_LOST);
     }
 }

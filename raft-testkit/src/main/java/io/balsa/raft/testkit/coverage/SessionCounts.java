@@ -26,22 +26,21 @@ final class SessionCounts {
     }
 
     private void onResult(SessionAnswer result) {
-        if (result instanceof SessionAnswer.Opened) {
-            coverage.see(Mark.SESSION_OPENED);
-        } else if (result instanceof SessionAnswer.KeptAlive) {
-            coverage.see(Mark.SESSION_KEPT_ALIVE);
-        } else if (result instanceof SessionAnswer.Closed) {
-            coverage.see(Mark.SESSION_CLOSED);
-        } else if (result instanceof SessionAnswer.Executed executed) {
-            coverage.see(Mark.SESSION_EXECUTED);
-            coverage.count(Counter.DUPLICATES_SUPPRESSED, executed.repeated() ? 1 : 0);
-        } else if (result instanceof SessionAnswer.Failed) {
-            coverage.see(Mark.SESSION_FAILED);
-        } else if (result instanceof SessionAnswer.ResultDropped) {
-            coverage.see(Mark.SESSION_RESULT_DROPPED);
-            coverage.count(Counter.DUPLICATES_SUPPRESSED);
-        } else if (result instanceof SessionAnswer.Refused refused) {
-            onRefusal(refused.reason());
+        switch (result) {
+            case SessionAnswer.Opened _ -> coverage.see(Mark.SESSION_OPENED);
+            case SessionAnswer.KeptAlive _ -> coverage.see(Mark.SESSION_KEPT_ALIVE);
+            case SessionAnswer.Closed _ -> coverage.see(Mark.SESSION_CLOSED);
+            case SessionAnswer.Executed executed -> {
+                coverage.see(Mark.SESSION_EXECUTED);
+                coverage.count(Counter.DUPLICATES_SUPPRESSED, executed.repeated() ? 1 : 0);
+            }
+            case SessionAnswer.Failed _ -> coverage.see(Mark.SESSION_FAILED);
+            case SessionAnswer.ResultDropped _ -> {
+                coverage.see(Mark.SESSION_RESULT_DROPPED);
+                coverage.count(Counter.DUPLICATES_SUPPRESSED);
+            }
+            case SessionAnswer.Refused refused -> onRefusal(refused.reason());
+            default -> {}
         }
     }
 

@@ -66,23 +66,27 @@ final class ElectionEligibility {
 
     void onStep(RaftCore core, Input input) {
         watchCommits(core);
-        if (input instanceof Input.TimePassed time) {
-            nowNanos = time.nowNanos();
-            lastTransferNanos = view.transfers.isInProgress() ? nowNanos : lastTransferNanos;
-        } else if (input instanceof Input.Persisted persisted) {
-            while (!pendingWrites.isEmpty() && pendingWrites.peek().number <= persisted.number()) {
-                pendingWrites.remove();
-                diskProgressNanos = nowNanos;
+        switch (input) {
+            case Input.TimePassed time -> {
+                nowNanos = time.nowNanos();
+                lastTransferNanos = view.transfers.isInProgress() ? nowNanos : lastTransferNanos;
             }
-        } else if (input instanceof Input.DiskSpaceChanged disk) {
-            isDiskFull = !disk.hasSpace();
-        } else if (input instanceof Input.TransferRequested) {
-            hasRequestedTransfer = true;
-            lastTransferNanos = nowNanos;
-        } else if (input instanceof Input.Received received && received.message() instanceof PreVoteReply reply) {
-            onRemovalNotice(core, reply.removedAt());
-        } else if (input instanceof Input.Received received && received.message() instanceof RequestVoteReply reply) {
-            onRemovalNotice(core, reply.removedAt());
+            case Input.Persisted persisted -> {
+                while (!pendingWrites.isEmpty() && pendingWrites.peek().number <= persisted.number()) {
+                    pendingWrites.remove();
+                    diskProgressNanos = nowNanos;
+                }
+            }
+            case Input.DiskSpaceChanged disk -> isDiskFull = !disk.hasSpace();
+            case Input.TransferRequested _ -> {
+                hasRequestedTransfer = true;
+                lastTransferNanos = nowNanos;
+            }
+            case Input.Received received
+            when received.message() instanceof PreVoteReply reply -> onRemovalNotice(core, reply.removedAt());
+            case Input.Received received
+            when received.message() instanceof RequestVoteReply reply -> onRemovalNotice(core, reply.removedAt());
+            default -> {}
         }
     }
 

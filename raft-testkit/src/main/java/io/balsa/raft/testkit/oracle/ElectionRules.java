@@ -72,23 +72,25 @@ final class ElectionRules {
     void onStep(RaftCore core, Input input) {
         checkLastStep(core);
         maxWaitNanos = maxWaitNanos(core);
-        if (input instanceof Input.TimePassed time) {
-            if (!timeIsKnown) {
-                latestDeadlineNanos = core.nextDeadlineNanos();
-                // The core may have started before this first input, but at most one full timer before its deadline.
-                long earliestStartNanos = Math.min(time.nowNanos(), latestDeadlineNanos - maxWaitNanos);
-                eligibility.onStart(time.nowNanos(), earliestStartNanos);
+        switch (input) {
+            case Input.TimePassed time -> {
+                if (!timeIsKnown) {
+                    latestDeadlineNanos = core.nextDeadlineNanos();
+                    // The core may have started before this first input, but at most one full timer before its
+                    // deadline.
+                    long earliestStartNanos = Math.min(time.nowNanos(), latestDeadlineNanos - maxWaitNanos);
+                    eligibility.onStart(time.nowNanos(), earliestStartNanos);
+                }
+                timeIsKnown = true;
+                nowNanos = time.nowNanos();
             }
-            timeIsKnown = true;
-            nowNanos = time.nowNanos();
-        } else if (input instanceof Input.Received received && timeIsKnown) {
-            receive(core, received.message());
-        } else if (input instanceof Input.PeerGone gone && core.leader().equals(Optional.of(gone.peer()))) {
-            leaderGone = true;
-        } else if (input instanceof Input.Resumed resumed) {
-            core.leader().map(leader -> resumed.silentNanos().get(leader)).ifPresent(this::onHostContact);
-        } else if (input instanceof Input.HostContact contact && core.leader().equals(Optional.of(contact.peer()))) {
-            onHostContact(nowNanos - contact.nanos());
+            case Input.Received received when timeIsKnown -> receive(core, received.message());
+            case Input.PeerGone gone when core.leader().equals(Optional.of(gone.peer())) -> leaderGone = true;
+            case Input.Resumed resumed ->
+                core.leader().map(leader -> resumed.silentNanos().get(leader)).ifPresent(this::onHostContact);
+            case Input.HostContact contact
+            when core.leader().equals(Optional.of(contact.peer())) -> onHostContact(nowNanos - contact.nanos());
+            default -> {}
         }
         eligibility.onStep(core, input);
         timePassed = input instanceof Input.TimePassed;

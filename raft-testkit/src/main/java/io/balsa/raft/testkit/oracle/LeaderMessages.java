@@ -26,18 +26,21 @@ public final class LeaderMessages {
 
         boolean advance(Message message) {
             long before = round + index + commit;
-            if (message instanceof Heartbeat heartbeat) {
-                round = Math.max(round, heartbeat.round());
-            } else if (message instanceof AppendEntries append) {
-                index = Math.max(index, append.lastIndex());
-                commit = Math.max(commit, append.leaderCommit());
-            } else if (message instanceof InstallSnapshot chunk) {
-                long end = chunk.offset() + chunk.data().size();
-                if (chunk.snapshot().index() > snapshot || (chunk.snapshot().index() == snapshot && end > offset)) {
-                    snapshot = chunk.snapshot().index();
-                    offset = end;
-                    return true;
+            switch (message) {
+                case Heartbeat heartbeat -> round = Math.max(round, heartbeat.round());
+                case AppendEntries append -> {
+                    index = Math.max(index, append.lastIndex());
+                    commit = Math.max(commit, append.leaderCommit());
                 }
+                case InstallSnapshot chunk -> {
+                    long end = chunk.offset() + chunk.data().size();
+                    if (chunk.snapshot().index() > snapshot || (chunk.snapshot().index() == snapshot && end > offset)) {
+                        snapshot = chunk.snapshot().index();
+                        offset = end;
+                        return true;
+                    }
+                }
+                default -> {}
             }
             return round + index + commit != before;
         }

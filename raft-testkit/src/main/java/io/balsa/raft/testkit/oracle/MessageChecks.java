@@ -27,7 +27,7 @@ import io.balsa.raft.message.TimeoutNow;
  * Checks that the state on which an outgoing message depends is on the sender's disk (D3). Adding a message type breaks
  * the compilation of this class until the type has a rule.
  */
-final class MessageChecks implements Message.Handler {
+final class MessageChecks {
 
     private final ServerView sender;
     private final ServerView receiver;
@@ -74,33 +74,37 @@ final class MessageChecks implements Message.Handler {
         }
     }
 
-    /** Needs no durable state. */
-    @Override
-    public void onNodeMessage(NodeMessage message) {}
-
-    /** Needs no durable state. */
-    @Override
-    public void onHistoryMessage(HistoryMessage message) {}
-
-    /** Any replica may ask. */
-    @Override
-    public void onRemovalInquiry(RemovalInquiry request) {}
-
-    @Override
-    public void onRemovalReply(RemovalReply reply) {
-        requireCommittedRemoval(reply, reply.removedAt());
-    }
-
-    /** Needs no durable state. */
-    @Override
-    public void onPreVote(PreVote request) {
-        requireVoter(request);
-    }
-
-    /** Needs no durable state. */
-    @Override
-    public void onPreVoteReply(PreVoteReply reply) {
-        requireCommittedRemoval(reply, reply.removedAt());
+    void check(Message message) {
+        switch (message) {
+            // Needs no durable state.
+            case NodeMessage _, HistoryMessage _, ReadRequest _, RepairRequest _ -> {}
+            // Any replica may ask.
+            case RemovalInquiry _ -> {}
+            case RemovalReply reply -> requireCommittedRemoval(reply, reply.removedAt());
+            // Needs no durable state.
+            case PreVote request -> requireVoter(request);
+            // Needs no durable state.
+            case PreVoteReply reply -> requireCommittedRemoval(reply, reply.removedAt());
+            case RequestVote request -> onRequestVote(request);
+            case RequestVoteReply reply -> onRequestVoteReply(reply);
+            // The sender must be the leader of the term. The entries need not be durable yet (section 10.2.1).
+            case AppendEntries request -> requireLeadership(request);
+            case AppendEntriesAccepted reply -> onAppendEntriesAccepted(reply);
+            // The term must be durable.
+            case AppendEntriesRejected reply -> requireTerm(reply);
+            // The sender must be the leader of the term.
+            case Heartbeat request -> requireLeadership(request);
+            // Needs no durable state, but must name the right store.
+            case HeartbeatReply reply -> requireStore(reply, reply.storeId());
+            case InstallSnapshot request -> onInstallSnapshot(request);
+            // Needs no durable state: AppendEntriesAccepted reports the installation.
+            case InstallSnapshotReply _ -> {}
+            case TimeoutNow request -> onTimeoutNow(request);
+            // The sender must be the leader of the term.
+            case ReadReply reply -> requireLeadership(reply);
+            // The sender must be the leader of the term.
+            case RepairReply reply -> requireLeadership(reply);
+        }
     }
 
     /**
@@ -125,8 +129,7 @@ final class MessageChecks implements Message.Handler {
     }
 
     /** The term and the candidate's own vote must be durable. */
-    @Override
-    public void onRequestVote(RequestVote request) {
+    private void onRequestVote(RequestVote request) {
         requireNotUnderRepair(request);
         if (request.term() > sender.campaignedTerm) {
             requireVoter(request);
@@ -135,8 +138,7 @@ final class MessageChecks implements Message.Handler {
     }
 
     /** The term must be durable, and so must the vote if it is granted. */
-    @Override
-    public void onRequestVoteReply(RequestVoteReply reply) {
+    private void onRequestVoteReply(RequestVoteReply reply) {
         requireCommittedRemoval(reply, reply.removedAt());
         requireStore(reply, reply.storeId());
         requireTerm(reply);
@@ -148,15 +150,8 @@ final class MessageChecks implements Message.Handler {
         }
     }
 
-    /** The sender must be the leader of the term. The entries need not be durable yet (section 10.2.1). */
-    @Override
-    public void onAppendEntries(AppendEntries request) {
-        requireLeadership(request);
-    }
-
     /** The term and the acknowledged entries must be durable. */
-    @Override
-    public void onAppendEntriesAccepted(AppendEntriesAccepted reply) {
+    private void onAppendEntriesAccepted(AppendEntriesAccepted reply) {
         requireStore(reply, reply.storeId());
         requireTerm(reply);
         StoreView store = sender.store();
@@ -177,27 +172,8 @@ final class MessageChecks implements Message.Handler {
         return index <= leader.last() && sender.store().isWritten(index, leader.hashAt(index));
     }
 
-    /** The term must be durable. */
-    @Override
-    public void onAppendEntriesRejected(AppendEntriesRejected reply) {
-        requireTerm(reply);
-    }
-
-    /** The sender must be the leader of the term. */
-    @Override
-    public void onHeartbeat(Heartbeat request) {
-        requireLeadership(request);
-    }
-
-    /** Needs no durable state, but must name the right store. */
-    @Override
-    public void onHeartbeatReply(HeartbeatReply reply) {
-        requireStore(reply, reply.storeId());
-    }
-
     /** The sender must be the leader of the term, and the snapshot durable and committed. */
-    @Override
-    public void onInstallSnapshot(InstallSnapshot request) {
+    private void onInstallSnapshot(InstallSnapshot request) {
         requireLeadership(request);
         committedLog.requireSnapshot(request.snapshot(), "a snapshot that " + sender.id + " sends");
         if (request.snapshot().index() > sender.store().snapshotIndex()) {
@@ -206,34 +182,9 @@ final class MessageChecks implements Message.Handler {
         }
     }
 
-    /** Needs no durable state: {@link AppendEntriesAccepted} reports the installation. */
-    @Override
-    public void onInstallSnapshotReply(InstallSnapshotReply reply) {}
-
     /** The sender must be the leader of the term, and the receiver eligible to lead. */
-    @Override
-    public void onTimeoutNow(TimeoutNow request) {
+    private void onTimeoutNow(TimeoutNow request) {
         requireLeadership(request);
         sender.transfers.onSent(request, receiver);
-    }
-
-    /** Needs no durable state. */
-    @Override
-    public void onReadRequest(ReadRequest request) {}
-
-    /** The sender must be the leader of the term. */
-    @Override
-    public void onReadReply(ReadReply reply) {
-        requireLeadership(reply);
-    }
-
-    /** Needs no durable state. */
-    @Override
-    public void onRepairRequest(RepairRequest request) {}
-
-    /** The sender must be the leader of the term. */
-    @Override
-    public void onRepairReply(RepairReply reply) {
-        requireLeadership(reply);
     }
 }

@@ -49,14 +49,17 @@ final class ProgressRules {
             return;
         }
         Peer peer = peer(leaderTerm, message.from());
-        if (message instanceof AppendEntriesAccepted reply) {
-            peer.acknowledged = Math.max(peer.acknowledged, reply.matchIndex());
-            peer.acknowledgedSinceCheck = Math.max(peer.acknowledgedSinceCheck, reply.matchIndex());
-            peer.onReplyFrom(reply.storeId());
-        } else if (message instanceof HeartbeatReply reply) {
-            peer.onReplyFrom(reply.storeId());
-        } else if (message instanceof AppendEntriesRejected reply && reply.lost()) {
-            peer.minMatchIndex = Math.min(peer.minMatchIndex, reply.hint().index());
+        switch (message) {
+            case AppendEntriesAccepted reply -> {
+                peer.acknowledged = Math.max(peer.acknowledged, reply.matchIndex());
+                peer.acknowledgedSinceCheck = Math.max(peer.acknowledgedSinceCheck, reply.matchIndex());
+                peer.onReplyFrom(reply.storeId());
+            }
+            case HeartbeatReply reply -> peer.onReplyFrom(reply.storeId());
+            case AppendEntriesRejected reply
+            when reply.lost() ->
+                peer.minMatchIndex = Math.min(peer.minMatchIndex, reply.hint().index());
+            default -> {}
         }
     }
 

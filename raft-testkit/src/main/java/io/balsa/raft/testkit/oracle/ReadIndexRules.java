@@ -31,15 +31,16 @@ final class ReadIndexRules {
 
     void onReady(ServerView view, Ready ready) {
         for (Notice notice : ready.notices()) {
-            if (notice instanceof Notice.ReadReady read) {
-                requireFreshIndex("R2", view, read.read(), read.index());
-                if (ready.role() == RaftRole.LEADER) {
-                    requireOwnCommit(view, ready.term());
+            switch (notice) {
+                case Notice.ReadReady read -> {
+                    requireFreshIndex("R2", view, read.read(), read.index());
+                    if (ready.role() == RaftRole.LEADER) {
+                        requireOwnCommit(view, ready.term());
+                    }
                 }
-            } else if (notice instanceof Notice.LeaseReady read) {
-                onLeaseReady(view, ready, read);
-            } else if (notice instanceof Notice.ReadFailed read) {
-                view.commitIndexAtRequest.remove(read.read());
+                case Notice.LeaseReady read -> onLeaseReady(view, ready, read);
+                case Notice.ReadFailed read -> view.commitIndexAtRequest.remove(read.read());
+                default -> {}
             }
         }
         for (Message message : ready.messages()) {

@@ -118,12 +118,13 @@ final class ReadRules {
         enterTerm(core.currentTerm());
         recordMembership(core.membership());
         for (Message message : ready.messages()) {
-            if (message instanceof ReadReply reply && reply.term() == term) {
-                requireConfirmed(new ReadId(reply.to(), reply.id()));
-            } else if (message instanceof ReadRequest request && earlierReadIds.contains(request.id())) {
-                throw new Violation("R2", request + " has the read id of an earlier incarnation");
-            } else if (message instanceof ReadRequest request) {
-                currentReadIds.add(request.id());
+            switch (message) {
+                case ReadReply reply when reply.term() == term -> requireConfirmed(new ReadId(reply.to(), reply.id()));
+                case ReadRequest request
+                when earlierReadIds.contains(request.id()) ->
+                    throw new Violation("R2", request + " has the read id of an earlier incarnation");
+                case ReadRequest request -> currentReadIds.add(request.id());
+                default -> {}
             }
         }
         for (Notice notice : ready.notices()) {

@@ -614,7 +614,7 @@ public final class SafetyOracle implements ServerEvents {
     @Override
     public void onSent(Message message) {
         ServerView view = runningView(message.from(), "sends something");
-        message.dispatch(new MessageChecks(view, view(message.to()), committedLog));
+        new MessageChecks(view, view(message.to()), committedLog).check(message);
         if (message instanceof TimeoutNow) {
             transfers.add(new Transfer(message.term(), message.to()));
         } else if (message instanceof RequestVote request

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * table, and recomputes how much of each limit is used at every entry. Each entry is checked once, when the first
  * server applies it; the other servers must return the same result.
  */
-final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
+final class SessionRules {
 
     /**
      * From this library feature level on, idle sessions lose their results to make space, and a restore ends all
@@ -143,7 +143,7 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         term = run.term();
         actualAnswer = answer;
         SessionRequest request = SessionRequest.decode(run.payload(at)); // no node proposes anything else
-        byte[] expected = request.dispatch(this).encode();
+        byte[] expected = answer(request).encode();
         if (!Arrays.equals(expected, answer)) {
             throw new Violation(
                     "R4",
@@ -152,8 +152,16 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         }
     }
 
-    @Override
-    public SessionAnswer onOpen(SessionRequest.Open request) {
+    private SessionAnswer answer(SessionRequest request) {
+        return switch (request) {
+            case SessionRequest.Open open -> onOpen(open);
+            case SessionRequest.KeepAlive alive -> onKeepAlive(alive);
+            case SessionRequest.Close close -> onClose(close);
+            case SessionRequest.Command command -> onCommand(command);
+        };
+    }
+
+    private SessionAnswer onOpen(SessionRequest.Open request) {
         if (sessions.size() == limits.maxSessions()) {
             sessions.remove(sessions.keySet().iterator().next());
         }
@@ -177,14 +185,12 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         throw new Violation("R4", "entry " + index + " must open a session with an unused id, but returns " + answer);
     }
 
-    @Override
-    public SessionAnswer onKeepAlive(SessionRequest.KeepAlive request) {
+    private SessionAnswer onKeepAlive(SessionRequest.KeepAlive request) {
         Session session = touch(request.session(), request.acknowledgedUpTo());
         return session == null ? refused(SessionRefusal.SESSION_EXPIRED) : new SessionAnswer.KeptAlive();
     }
 
-    @Override
-    public SessionAnswer onClose(SessionRequest.Close request) {
+    private SessionAnswer onClose(SessionRequest.Close request) {
         Session session = touch(request.session(), 0);
         sessions.remove(request.session());
         return session == null ? refused(SessionRefusal.SESSION_EXPIRED) : new SessionAnswer.Closed();
@@ -193,8 +199,7 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
     /**
      * A command is executed unless it was executed before, or the client has already acknowledged its sequence number.
      */
-    @Override
-    public SessionAnswer onCommand(SessionRequest.Command request) {
+    private SessionAnswer onCommand(SessionRequest.Command request) {
         Session session = touch(request.session(), request.acknowledgedUpTo());
         if (session == null) {
             return refused(SessionRefusal.SESSION_EXPIRED);

@@ -71,14 +71,15 @@ final class TransferRules {
     }
 
     void onStep(Input input) {
-        if (input instanceof Input.TimePassed time) {
-            nowNanos = time.nowNanos();
-        } else if (input instanceof Input.TransferRequested request) {
-            requests.put(request.request(), new Pending(request.target(), nowNanos));
-        } else if (input instanceof Input.Received received && received.message() instanceof HeartbeatReply reply) {
-            requests.values().forEach(pending -> pending.onReply(reply.from(), received.readiness()));
-        } else if (input instanceof Input.PeerGone) {
-            requests.values().forEach(pending -> pending.mayAcceptCommands = true);
+        switch (input) {
+            case Input.TimePassed time -> nowNanos = time.nowNanos();
+            case Input.TransferRequested request ->
+                requests.put(request.request(), new Pending(request.target(), nowNanos));
+            case Input.Received received
+            when received.message() instanceof HeartbeatReply reply ->
+                requests.values().forEach(pending -> pending.onReply(reply.from(), received.readiness()));
+            case Input.PeerGone _ -> requests.values().forEach(pending -> pending.mayAcceptCommands = true);
+            default -> {}
         }
     }
 

@@ -70,16 +70,25 @@ public final class PreferredLeader implements Duty, MessageFilter {
 
     @Override
     public boolean admits(Message message, Stamp stamp, Cycle cycle) {
-        if (message instanceof TimeoutNow && message.term() == core.currentTerm()) {
-            transferredTerm = message.term();
-            predecessor = message.from();
-        } else if (message instanceof RequestVote request && request.cause() == RequestVote.Cause.TRANSFER) {
-            transferredTerm = Math.max(transferredTerm, request.term() - 1);
-        } else if (message instanceof RequestVoteReply && message.from().equals(predecessor)) {
-            predecessor = null;
-            if (message.term() == transferredTerm + 1 && !stamp.readiness().canServe() && outranks(message.from())) {
-                onLapse(rival(message.from()), cycle.nowNanos());
+        switch (message) {
+            case TimeoutNow _
+            when message.term() == core.currentTerm() -> {
+                transferredTerm = message.term();
+                predecessor = message.from();
             }
+            case RequestVote request
+            when request.cause() == RequestVote.Cause.TRANSFER ->
+                transferredTerm = Math.max(transferredTerm, request.term() - 1);
+            case RequestVoteReply _
+            when message.from().equals(predecessor) -> {
+                predecessor = null;
+                if (message.term() == transferredTerm + 1
+                        && !stamp.readiness().canServe()
+                        && outranks(message.from())) {
+                    onLapse(rival(message.from()), cycle.nowNanos());
+                }
+            }
+            default -> {}
         }
         return true;
     }

@@ -8,47 +8,46 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** Applies commands deterministically: results depend only on the table and the command. */
-record KvApplier(KvTable table, Consumer<KvCommand.Announce> announcements) implements KvCommand.Handler<KvResult> {
+record KvApplier(KvTable table, Consumer<KvCommand.Announce> announcements) {
 
     private static final Pattern WHOLE_NUMBER = Pattern.compile("-?[0-9]{1,19}");
 
-    @Override
-    public KvResult onStamped(KvCommand.Stamped command) {
+    KvResult apply(KvCommand command) {
+        return switch (command) {
+            case KvCommand.Stamped stamped -> onStamped(stamped);
+            case KvCommand.Tick _ -> KvResult.of(Status.DONE);
+            case KvCommand.Put put -> onPut(put);
+            case KvCommand.PutExpiring expiring -> onPutExpiring(expiring);
+            case KvCommand.Get get ->
+                table.get(get.key())
+                        .map(entry -> KvResult.of(Status.DONE, entry.value()))
+                        .orElseGet(() -> KvResult.of(Status.ABSENT));
+            case KvCommand.Delete delete -> KvResult.of(table.remove(delete.key()) ? Status.DONE : Status.ABSENT);
+            case KvCommand.CompareAndSet set -> onCompareAndSet(set);
+            case KvCommand.Increment increment -> onIncrement(increment);
+            case KvCommand.Expire expire -> onExpire(expire);
+            case KvCommand.Flush flush -> onFlush(flush);
+            case KvCommand.Batch batch -> onBatch(batch);
+            case KvCommand.Announce announce -> onAnnounce(announce);
+        };
+    }
+
+    private KvResult onStamped(KvCommand.Stamped command) {
         table.advanceTo(command.atMillis());
-        return command.command().dispatch(this);
+        return apply(command.command());
     }
 
-    @Override
-    public KvResult onTick(KvCommand.Tick command) {
-        return KvResult.of(Status.DONE);
-    }
-
-    @Override
-    public KvResult onPut(KvCommand.Put command) {
+    private KvResult onPut(KvCommand.Put command) {
         table.put(command.key(), KvEntry.lasting(command.value()));
         return KvResult.of(Status.DONE);
     }
 
-    @Override
-    public KvResult onPutExpiring(KvCommand.PutExpiring command) {
+    private KvResult onPutExpiring(KvCommand.PutExpiring command) {
         table.put(command.key(), new KvEntry(command.value(), table.now() + command.ttlMillis()));
         return KvResult.of(Status.DONE);
     }
 
-    @Override
-    public KvResult onGet(KvCommand.Get command) {
-        return table.get(command.key())
-                .map(entry -> KvResult.of(Status.DONE, entry.value()))
-                .orElseGet(() -> KvResult.of(Status.ABSENT));
-    }
-
-    @Override
-    public KvResult onDelete(KvCommand.Delete command) {
-        return KvResult.of(table.remove(command.key()) ? Status.DONE : Status.ABSENT);
-    }
-
-    @Override
-    public KvResult onCompareAndSet(KvCommand.CompareAndSet command) {
+    private KvResult onCompareAndSet(KvCommand.CompareAndSet command) {
         Optional<Bytes> actual = table.get(command.key()).map(KvEntry::value);
         if (!actual.equals(command.expect())) {
             return new KvResult(Status.MISMATCH, actual);
@@ -59,8 +58,7 @@ record KvApplier(KvTable table, Consumer<KvCommand.Announce> announcements) impl
         return KvResult.of(Status.DONE);
     }
 
-    @Override
-    public KvResult onIncrement(KvCommand.Increment command) {
+    private KvResult onIncrement(KvCommand.Increment command) {
         Optional<KvEntry> before = table.get(command.key());
         long sum;
         try {
@@ -89,22 +87,19 @@ record KvApplier(KvTable table, Consumer<KvCommand.Announce> announcements) impl
         return KvResult.of(Status.REFUSED, Bytes.utf8(reason));
     }
 
-    @Override
-    public KvResult onExpire(KvCommand.Expire command) {
+    private KvResult onExpire(KvCommand.Expire command) {
         Optional<KvEntry> entry = table.get(command.key());
         long expiresAt = command.ttlMillis() == 0 ? KvEntry.NEVER : table.now() + command.ttlMillis();
         entry.ifPresent(present -> table.put(command.key(), new KvEntry(present.value(), expiresAt)));
         return KvResult.of(entry.isPresent() ? Status.DONE : Status.ABSENT);
     }
 
-    @Override
-    public KvResult onFlush(KvCommand.Flush command) {
+    private KvResult onFlush(KvCommand.Flush command) {
         table.clear();
         return KvResult.of(Status.DONE);
     }
 
-    @Override
-    public KvResult onBatch(KvCommand.Batch command) {
+    private KvResult onBatch(KvCommand.Batch command) {
         List<KvResult> results = new ArrayList<>();
         Optional<String> refusal = table.allOrNothing(() -> firstRefusal(command.commands(), results));
         return refusal.map(KvApplier::refused).orElseGet(() -> KvResult.of(Status.DONE, KvCodec.encodeAll(results)));
@@ -114,7 +109,7 @@ record KvApplier(KvTable table, Consumer<KvCommand.Announce> announcements) impl
     private Optional<String> firstRefusal(List<KvCommand> commands, List<KvResult> results) {
         int length = 0;
         for (KvCommand command : commands) {
-            KvResult result = command.dispatch(this);
+            KvResult result = apply(command);
             results.add(result);
             length += KvCodec.sizeOf(result);
             String prefix = "nothing was changed, because of command " + results.size() + " of the batch: ";
@@ -132,8 +127,7 @@ record KvApplier(KvTable table, Consumer<KvCommand.Announce> announcements) impl
         return Optional.empty();
     }
 
-    @Override
-    public KvResult onAnnounce(KvCommand.Announce command) {
+    private KvResult onAnnounce(KvCommand.Announce command) {
         announcements.accept(command);
         return KvResult.of(Status.DONE);
     }

@@ -66,7 +66,7 @@ public final class KvCodec {
     private KvCodec() {}
 
     public static byte[] encode(KvCommand command) {
-        return command.dispatch(new Encoder());
+        return new Encoder().write(command);
     }
 
     /**
@@ -245,36 +245,46 @@ public final class KvCodec {
 
     /** Writes each kind of command. */
     @SuppressWarnings("ByteBufferBackingArray") // begin() allocates a buffer of the exact size
-    private static final class Encoder implements KvCommand.Handler<byte[]> {
+    private static final class Encoder {
 
-        @Override
-        public byte[] onPut(KvCommand.Put command) {
+        byte[] write(KvCommand command) {
+            return switch (command) {
+                case KvCommand.Put put -> onPut(put);
+                case KvCommand.Get get -> begin(GET, get.key(), 0).array();
+                case KvCommand.Delete delete -> begin(DELETE, delete.key(), 0).array();
+                case KvCommand.CompareAndSet set -> onCompareAndSet(set);
+                case KvCommand.Announce announce -> onAnnounce(announce);
+                case KvCommand.PutExpiring expiring -> onPutExpiring(expiring);
+                case KvCommand.Increment increment ->
+                    begin(INCREMENT, increment.key(), Long.BYTES)
+                            .putLong(increment.by())
+                            .array();
+                case KvCommand.Expire expire ->
+                    begin(EXPIRE, expire.key(), Long.BYTES)
+                            .putLong(expire.ttlMillis())
+                            .array();
+                case KvCommand.Flush flush -> onFlush(flush);
+                case KvCommand.Batch batch -> onBatch(batch);
+                case KvCommand.Tick tick -> onTick(tick);
+                case KvCommand.Stamped stamped -> onStamped(stamped);
+            };
+        }
+
+        private byte[] onPut(KvCommand.Put command) {
             Optional<Bytes> value = Optional.of(command.value());
             ByteBuffer out = begin(PUT, command.key(), sizeOf(value));
             putValue(out, value);
             return out.array();
         }
 
-        @Override
-        public byte[] onGet(KvCommand.Get command) {
-            return begin(GET, command.key(), 0).array();
-        }
-
-        @Override
-        public byte[] onDelete(KvCommand.Delete command) {
-            return begin(DELETE, command.key(), 0).array();
-        }
-
-        @Override
-        public byte[] onCompareAndSet(KvCommand.CompareAndSet command) {
+        private byte[] onCompareAndSet(KvCommand.CompareAndSet command) {
             ByteBuffer out = begin(COMPARE_AND_SET, command.key(), sizeOf(command.expect()) + sizeOf(command.value()));
             putValue(out, command.expect());
             putValue(out, command.value());
             return out.array();
         }
 
-        @Override
-        public byte[] onAnnounce(KvCommand.Announce command) {
+        private byte[] onAnnounce(KvCommand.Announce command) {
             Bytes address = Bytes.utf8(command.clientAddress());
             ByteBuffer out = ByteBuffer.allocate(2 + Long.BYTES + Short.BYTES + address.length());
             out.put(VERSION).put(ANNOUNCE).putLong(command.nodeId());
@@ -283,35 +293,18 @@ public final class KvCodec {
             return out.array();
         }
 
-        @Override
-        public byte[] onPutExpiring(KvCommand.PutExpiring command) {
+        private byte[] onPutExpiring(KvCommand.PutExpiring command) {
             Optional<Bytes> value = Optional.of(command.value());
             ByteBuffer out = begin(PUT_EXPIRING, command.key(), Long.BYTES + sizeOf(value));
             putValue(out.putLong(command.ttlMillis()), value);
             return out.array();
         }
 
-        @Override
-        public byte[] onIncrement(KvCommand.Increment command) {
-            return begin(INCREMENT, command.key(), Long.BYTES)
-                    .putLong(command.by())
-                    .array();
-        }
-
-        @Override
-        public byte[] onExpire(KvCommand.Expire command) {
-            return begin(EXPIRE, command.key(), Long.BYTES)
-                    .putLong(command.ttlMillis())
-                    .array();
-        }
-
-        @Override
-        public byte[] onFlush(KvCommand.Flush command) {
+        private byte[] onFlush(KvCommand.Flush command) {
             return new byte[] {VERSION, FLUSH};
         }
 
-        @Override
-        public byte[] onBatch(KvCommand.Batch command) {
+        private byte[] onBatch(KvCommand.Batch command) {
             List<byte[]> all = command.commands().stream().map(KvCodec::encode).toList();
             int length = all.stream().mapToInt(one -> one.length - 1).sum();
             ByteBuffer out = ByteBuffer.allocate(2 + Short.BYTES + length);
@@ -320,13 +313,11 @@ public final class KvCodec {
             return out.array();
         }
 
-        @Override
-        public byte[] onTick(KvCommand.Tick command) {
+        private byte[] onTick(KvCommand.Tick command) {
             return new byte[] {VERSION, TICK};
         }
 
-        @Override
-        public byte[] onStamped(KvCommand.Stamped command) {
+        private byte[] onStamped(KvCommand.Stamped command) {
             byte[] stamped = encode(command.command());
             return ByteBuffer.allocate(2 + Long.BYTES + stamped.length - 1)
                     .put(VERSION)

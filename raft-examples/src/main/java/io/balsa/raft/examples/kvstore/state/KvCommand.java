@@ -7,76 +7,31 @@ import java.util.Optional;
 public sealed interface KvCommand {
 
     /** Sets a key without an expiry. */
-    record Put(String key, Bytes value) implements KvCommand {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onPut(this);
-        }
-    }
+    record Put(String key, Bytes value) implements KvCommand {}
 
     /** Reads a key through the log, as a batch does. Ordinary reads bypass the log. */
-    record Get(String key) implements KvCommand {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onGet(this);
-        }
-    }
+    record Get(String key) implements KvCommand {}
 
     /** Deletes a key. */
-    record Delete(String key) implements KvCommand {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onDelete(this);
-        }
-    }
+    record Delete(String key) implements KvCommand {}
 
     /** Sets a key to {@code value} if its current value is {@code expect}. For both, empty means absent. */
-    record CompareAndSet(String key, Optional<Bytes> expect, Optional<Bytes> value) implements KvCommand {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onCompareAndSet(this);
-        }
-    }
+    record CompareAndSet(String key, Optional<Bytes> expect, Optional<Bytes> value) implements KvCommand {}
 
     /** Records a node's client address. Each new leader proposes this command for itself. */
-    record Announce(long nodeId, String clientAddress) implements KvCommand {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onAnnounce(this);
-        }
-    }
+    record Announce(long nodeId, String clientAddress) implements KvCommand {}
 
     /** Sets a key that expires after {@code ttlMillis}. */
-    record PutExpiring(String key, long ttlMillis, Bytes value) implements KvCommand {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onPutExpiring(this);
-        }
-    }
+    record PutExpiring(String key, long ttlMillis, Bytes value) implements KvCommand {}
 
     /** Adds {@code by} to the integer that a key holds as text. An absent key counts as 0. The expiry is unchanged. */
-    record Increment(String key, long by) implements KvCommand {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onIncrement(this);
-        }
-    }
+    record Increment(String key, long by) implements KvCommand {}
 
     /** Sets a key's time to live, replacing any earlier one. 0 means that the key never expires. */
-    record Expire(String key, long ttlMillis) implements KvCommand {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onExpire(this);
-        }
-    }
+    record Expire(String key, long ttlMillis) implements KvCommand {}
 
     /** Removes every key. */
-    record Flush() implements KvCommand {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onFlush(this);
-        }
-    }
+    record Flush() implements KvCommand {}
 
     /** Applies the commands in order, or none of them if one is refused. {@link KvCodec} lists the allowed kinds. */
     record Batch(List<KvCommand> commands) implements KvCommand {
@@ -84,59 +39,14 @@ public sealed interface KvCommand {
         public Batch {
             commands = List.copyOf(commands);
         }
-
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onBatch(this);
-        }
     }
 
     /** Changes no key. A stamped tick only advances the log time. */
-    record Tick() implements KvCommand {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onTick(this);
-        }
-    }
+    record Tick() implements KvCommand {}
 
     /**
      * A command with the leader's timestamp, in milliseconds since 1970. The log time advances first, so the command
      * does not see keys that have expired by then.
      */
-    record Stamped(long atMillis, KvCommand command) implements KvCommand {
-        @Override
-        public <R> R dispatch(Handler<R> handler) {
-            return handler.onStamped(this);
-        }
-    }
-
-    /** Calls the handler's method for this kind of command. */
-    <R> R dispatch(Handler<R> handler);
-
-    /** A visitor with one method for each kind. A new kind does not compile until every handler supports it. */
-    interface Handler<R> {
-        R onPut(Put command);
-
-        R onGet(Get command);
-
-        R onDelete(Delete command);
-
-        R onCompareAndSet(CompareAndSet command);
-
-        R onAnnounce(Announce command);
-
-        R onPutExpiring(PutExpiring command);
-
-        R onIncrement(Increment command);
-
-        R onExpire(Expire command);
-
-        R onFlush(Flush command);
-
-        R onBatch(Batch command);
-
-        R onTick(Tick command);
-
-        R onStamped(Stamped command);
-    }
+    record Stamped(long atMillis, KvCommand command) implements KvCommand {}
 }

@@ -76,7 +76,7 @@ public final class KvStateMachine implements KvState {
             // bytes.
             return KvResult.of(Status.INVALID, Bytes.utf8(Objects.requireNonNullElse(e.getMessage(), "invalid")));
         }
-        return decoded.dispatch(applier);
+        return applier.apply(decoded);
     }
 
     private void announce(KvCommand.Announce command) {

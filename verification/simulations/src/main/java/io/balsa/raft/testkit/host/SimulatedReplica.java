@@ -314,13 +314,14 @@ final class SimulatedReplica implements Probe {
         pace.onStep(core, input, seams.clock().nanoTime());
         oracle.onStep(id, core, input);
         cluster.oversize.onStep(input, host.isDiskFull());
-        if (input instanceof Input.FromHost fromHost) {
-            cluster.world.log(this, input::toString);
-            onFromHost(fromHost);
-        } else if (input instanceof Input.Received received) {
-            cluster.world.log(Trace.MessageEvent.DELIVERED, received.message());
-        } else if (input instanceof Input.ReadRequested) {
-            reader.onCoreRead();
+        switch (input) {
+            case Input.FromHost fromHost -> {
+                cluster.world.log(this, input::toString);
+                onFromHost(fromHost);
+            }
+            case Input.Received received -> cluster.world.log(Trace.MessageEvent.DELIVERED, received.message());
+            case Input.ReadRequested _ -> reader.onCoreRead();
+            default -> {}
         }
     }
 
