@@ -38,6 +38,7 @@ final class OpenCommands {
     private long abandonedUpTo; // the last command that has lost its place to a new one
     private long firstSparedSequence; // the first command that arrived during the current draining
     private boolean isDraining;
+    private boolean hasMissedDeadline; // since the queue was last empty; until then, every command may still be in time
     private volatile boolean ended;
 
     /** Starts with the commands that an earlier incarnation of the session left open, if any. */
@@ -95,7 +96,10 @@ final class OpenCommands {
         if (isLate) {
             harm.onLate(open.size());
         }
-        return (isLate && harm.isHarmful()) || command.answer().missesDeadline(0);
+        return (isLate && harm.isHarmful())
+                || (hasMissedDeadline
+                        ? command.answer().missesDeadline(0)
+                        : command.answer().isPastDeadline());
     }
 
     /** Whether the oldest command in the window that has a time limit is late. */
@@ -173,7 +177,10 @@ final class OpenCommands {
         return sequence - acknowledgedUpTo() <= RaftSession.MAX_UNACKNOWLEDGED;
     }
 
-    /** Abandons the commands that keep a new one out of the window, and that no retry is going to settle. */
+    /**
+     * Abandons the commands that keep a new one out of the window, and that no retry is going to settle. A command that was queued already is
+     * refused instead, so that an import can still resolve all that it has sent.
+     */
     private void makePlaceFor(long sequence) {
         while (isBlocked(sequence)) {
             abandonedUpTo = oldest().sequence();
@@ -213,9 +220,7 @@ final class OpenCommands {
         }
         while (!queued.isEmpty()) {
             long first = queued.first();
-            if (!get(first).mayBeApplied()) { // a command that is being resolved takes no other's place
-                makePlaceFor(first);
-            }
+
             if (!ended && !isInWindow(first) && !isBlocked(first) && !isOverdue(get(first))) {
                 break;
             }
@@ -252,6 +257,8 @@ final class OpenCommands {
     private OpenCommand unqueue(long sequence) {
         OpenCommand found = get(sequence);
         queued.remove(sequence);
+        hasMissedDeadline =
+                !queued.isEmpty() && (hasMissedDeadline || found.answer().isPastDeadline());
         count(found.command(), -1);
         return found;
     }

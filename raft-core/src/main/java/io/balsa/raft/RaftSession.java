@@ -32,8 +32,8 @@ import java.util.function.Supplier;
  * <p><b>Queueing.</b> The cluster accepts {@link #MAX_UNACKNOWLEDGED} commands, counted from the oldest unresolved one.
  * Further commands get their numbers, wait in the session and are sent in order; their retry policy starts then. The queue
  * holds 64 MiB or a sixteenth of the heap, whichever is less, counting 256 extra bytes for each command. More are refused as
- * {@link ProposalRefusedException.Reason#OVERLOADED}. If a new command would have to wait for one whose retries have run
- * out, the session {@linkplain #abandon abandons} that one, so {@linkplain #resolve resolve} it before you propose that many more.
+ * {@link ProposalRefusedException.Reason#OVERLOADED}. So are queued commands when the retries of one ahead run out. A later
+ * proposal that needs that command's place {@linkplain #abandon abandons} it, so {@linkplain #resolve resolve} it before you propose more.
  *
  * <p>If the channel calls a node or a remote client on the same thread, two more limits apply. All sessions of that node, host or client
  * share a quarter of the heap for their queues; beyond that, each session keeps a small share. And a command is <i>late</i> once it has
@@ -51,8 +51,8 @@ import java.util.function.Supplier;
  * <p>The session then refuses its late queued commands as {@code OVERLOADED}, at each proposal and each reply. It also stops
  * retrying a late command that the node has refused as {@code OVERLOADED}. Both end after ten seconds without a late command.
  *
- * <p><b>Deadlines.</b> {@code orTimeout} on a command's future is its deadline, as for {@link RaftNode#propose}. The session refuses a queued
- * command that would miss it, and does not retry a refusal for overload that late.
+ * <p><b>Deadlines.</b> {@code orTimeout} on a command's future is its deadline, as for {@link RaftNode#propose}. Once a queued command has
+ * missed its deadline, the session refuses those that would miss theirs. It does not retry a refusal for overload that late.
  *
  * <p><b>Large commands.</b> Commands above 4 MiB have the queue's limit a second time, and one of them always fits. The same limit applies
  * to those in flight, because a node would refuse more. The others wait for their turn, and smaller commands overtake them.
@@ -362,7 +362,8 @@ public final class RaftSession {
             @Override
             public boolean isTooLateAfter(Throwable failure) {
                 // A late command's retry would take the place of one that can still reach its caller in time (ADR 251).
-                return isOverload(failure) && commands.isTooLate(command);
+                return isOverload(failure)
+                        && (commands.isTooLate(command) || command.answer().missesDeadline(0));
             }
         };
         new SessionExchange(route, retry, loader, request, command.mayBeApplied(), asker, command.answer()).attempt();
@@ -411,7 +412,7 @@ public final class RaftSession {
     private void giveUp(OpenCommand command, Throwable failure, boolean mayBeApplied) {
         if (mayBeApplied) {
             commands.giveUp(command.sequence()).fail(new UnresolvedCommandException(command.sequence(), failure));
-            drainQueue(); // after the callbacks, which may resolve the command before it loses its place
+            drainQueue(); // after the callbacks, because one that resolves the command saves the queue
         } else {
             fail(command, failure);
         }

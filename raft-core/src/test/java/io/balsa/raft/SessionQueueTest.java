@@ -207,15 +207,19 @@ class SessionQueueTest {
     }
 
     @Test
-    void abandonsACommandThatIsOutOfRetriesForAQueuedOne() {
+    void refusesItsQueueForACommandThatIsOutOfRetriesAndAbandonsThatOneForALaterOne() {
         CompletableFuture<Applied> queued = queueOne(session);
         Request lost = inFlight.removeFirst();
-
         lost.reply().completeExceptionally(unknown());
+        assertOverloaded(queued);
+        assertThat(session.unresolved()).containsKey(1L);
+        replyToAll();
+
+        CompletableFuture<Applied> later = session.propose(bytes("later"));
         replyToAll();
         reply(lost);
 
-        assertThat(queued).isCompleted();
+        assertThat(later).isCompleted();
         assertThat(cluster.ran).as("a late copy of the abandoned command").doesNotContain("0");
         assertThat(session.resolve(1))
                 .failsWithin(Duration.ZERO)

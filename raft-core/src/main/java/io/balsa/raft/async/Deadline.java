@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
  * time, whatever clock the node has.
  *
  * @param endNanos in the terms of {@link System#nanoTime}
- * @param resultNanos the least time that is kept for the result
+ * @param timeoutNanos the whole timeout
  */
-public record Deadline(long endNanos, long resultNanos) {
+public record Deadline(long endNanos, long timeoutNanos) {
 
     /** A busy group takes about this long from appending a command to its result. */
     private static final long RESULT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -17,7 +17,7 @@ public record Deadline(long endNanos, long resultNanos) {
     /** The deadline of a timeout that begins now. */
     static Deadline of(long timeoutNanos) {
         long boundedNanos = Math.clamp(timeoutNanos, 0, Long.MAX_VALUE / 4);
-        return new Deadline(System.nanoTime() + boundedNanos, resultNanos(boundedNanos));
+        return new Deadline(System.nanoTime() + boundedNanos, boundedNanos);
     }
 
     /** The end of a local or remote caller's timeout that is kept for the result. A short timeout keeps only a quarter of itself. */
@@ -27,6 +27,12 @@ public record Deadline(long endNanos, long resultNanos) {
 
     /** Whether it is too late to append the command behind this much work. That is an estimate, so it has a bound. */
     boolean isMissedBehind(long backlogNanos) {
-        return endNanos - System.nanoTime() < Math.clamp(backlogNanos, resultNanos, RESULT_NANOS);
+        long neededNanos =
+                Math.clamp(backlogNanos, resultNanos(timeoutNanos), Math.min(RESULT_NANOS, timeoutNanos / 2));
+        return endNanos - System.nanoTime() < neededNanos;
+    }
+
+    boolean isOver() {
+        return System.nanoTime() - endNanos >= 0;
     }
 }

@@ -132,6 +132,12 @@ public class OwnedFuture<T extends @Nullable Object> extends CompletableFuture<T
         return deadline;
     }
 
+    /** Whether the time of this future's {@code orTimeout} is over. */
+    public final boolean isPastDeadline() {
+        Deadline own = deadline;
+        return own != null && own.isOver();
+    }
+
     /** Whether a command that entered the log now, behind this much work, would be too late for this future's {@code orTimeout}. */
     public final boolean missesDeadline(long backlogNanos) {
         Deadline own = deadline;

@@ -21,9 +21,13 @@ import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.session.SessionOwners;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of {@link Protocol#retryingClient}. Its session opens at the first command, and again after it has ended. Thread-safe. */
@@ -31,10 +35,13 @@ final class RetryingRequests {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    private record Opening(
+            CompletableFuture<RaftSession> session, Queue<BiConsumer<RaftSession, @Nullable Throwable>> waiting) {}
+
     private final RaftNode node;
     private final SessionRetry retry;
     private final Semaphore waitingBytes = new Semaphore(SessionQueues.MAX_SESSION_BYTES); // until the session opens
-    private @Nullable CompletableFuture<RaftSession> session; // guarded by this
+    private @Nullable Opening current; // guarded by this
 
     RetryingRequests(RaftNode node) {
         SessionRetry backoff = SessionRetry.backoff(TIMEOUT);
@@ -57,7 +64,8 @@ final class RetryingRequests {
     }
 
     private void proposeOnceOpen(byte[] command, RelayFuture<Applied> result) {
-        CompletableFuture<RaftSession> opening = opening();
+        Opening next = opening();
+        CompletableFuture<RaftSession> opening = next.session;
         int bytes = opening.isDone()
                 ? 0
                 : Math.min(command.length + SessionQueues.COMMAND_OVERHEAD_BYTES, SessionQueues.MAX_SESSION_BYTES);
@@ -67,7 +75,7 @@ final class RetryingRequests {
             return;
         }
         result.dependOn(opening);
-        var _ = opening.whenComplete((opened, failure) -> {
+        BiConsumer<RaftSession, @Nullable Throwable> onOpened = (opened, failure) -> {
             waitingBytes.release(bytes);
             if (failure != null) {
                 result.completeExceptionally(
@@ -78,7 +86,14 @@ final class RetryingRequests {
             } else if (!result.isDone()) {
                 send(opened, command, result);
             }
-        });
+        };
+        if (opening.isDone()) {
+            var _ = opening.whenComplete(onOpened);
+        } else { // a future runs its callbacks in reverse, so each takes the oldest command
+            next.waiting.add(onOpened);
+            var _ = opening.whenComplete(
+                    (opened, failure) -> next.waiting.remove().accept(opened, failure));
+        }
     }
 
     private void send(RaftSession opened, byte[] command, RelayFuture<Applied> result) {
@@ -106,16 +121,19 @@ final class RetryingRequests {
         });
     }
 
-    private synchronized CompletableFuture<RaftSession> opening() {
-        if (session == null || session.isCompletedExceptionally()) {
-            session = RaftSession.open(node.sessions(), SessionOwners.expiryOf(SessionOwners.SERVER), retry);
+    private synchronized Opening opening() {
+        if (current == null || current.session.isCompletedExceptionally()) {
+            long expiry = SessionOwners.expiryOf(SessionOwners.SERVER);
+            current = new Opening(RaftSession.open(node.sessions(), expiry, retry), new ConcurrentLinkedQueue<>());
         }
-        return session;
+        return current;
     }
 
     private synchronized void forget(RaftSession ended) {
-        if (session != null && !session.isCompletedExceptionally() && ended.equals(session.getNow(null))) {
-            session = null;
+        if (current != null
+                && current.session.state() == Future.State.SUCCESS
+                && ended.equals(current.session.resultNow())) {
+            current = null;
         }
     }
 

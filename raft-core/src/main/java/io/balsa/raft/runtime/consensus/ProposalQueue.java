@@ -227,7 +227,8 @@ public final class ProposalQueue {
         return SUFFERING_LAGS * lagNanos;
     }
 
-    private synchronized boolean isRefusing() {
+    /** Whether a proposal was refused lately. */
+    synchronized boolean isRefusing() {
         return clock.nanoTime() - refusingUntilNanos < 0;
     }
 

@@ -78,7 +78,7 @@ public class Proposal {
 
     /** Whether the caller would have given up before the result, if the proposal were appended at this time. */
     public boolean isTooLateAt(long nanos) {
-        return missesDeadline(0); // a local proposal is asked only about the present
+        return future.isPastDeadline(); // a local proposal is asked only about the present
     }
 
     /** Whether a local caller's timeout would end before the result, if the proposal were appended now behind this much work. */
