@@ -11,6 +11,6 @@ public final class HostedReplicas {
 
     /** Builds a replica that runs on a host's shared parts. */
     public static NodeRuntime build(RaftNode.Builder replica, Membership initial, Seams seams) {
-        return replica.buildHosted(initial, seams);
+        return replica.spec().buildHosted(initial, seams);
     }
 }

@@ -1,5 +1,7 @@
 package io.balsa.raft;
 
+import io.balsa.raft.compact.MemoryShares;
+
 /** Lowers message sizes that are at their default to what a transport carries. */
 final class DefaultSizes {
 

@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.compact.SettingChecks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,18 +91,6 @@ public final class MembershipPolicy {
     /** See {@link #eligible}. */
     public boolean isEligible(Member member) {
         return eligible.test(member);
-    }
-
-    /** Adds a line for each duration that does not fit the others. */
-    void check(List<String> problems, RaftConfig config) {
-        Duration shortest = config.electionTimeout().multipliedBy(2);
-        if (replaceAfter.compareTo(shortest) < 0) {
-            problems.add(
-                    "replaceAfter is " + replaceAfter + " but must be at least two election timeouts, " + shortest);
-        }
-        if (removeAfter.compareTo(replaceAfter) < 0) {
-            problems.add("removeAfter is " + removeAfter + " but must be at least replaceAfter, " + replaceAfter);
-        }
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.balsa.raft;
 
 import io.balsa.raft.OpenCommand.Phase;
+import io.balsa.raft.async.OversizedTurns;
 import io.balsa.raft.async.OwnedFuture;
+import io.balsa.raft.async.QueueHarm;
 import io.balsa.raft.async.SessionQueues;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.compact.SettingChecks;
 import java.util.ArrayList;
 import java.util.List;
 

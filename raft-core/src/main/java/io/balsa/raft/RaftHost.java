@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.compact.SettingChecks;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.health.TransportChecks;
@@ -224,7 +225,7 @@ public interface RaftHost extends AutoCloseable {
         }
 
         private static int halfTheProcessors(int min, int max) {
-            return Math.max(min, Math.min(max, Runtime.getRuntime().availableProcessors() / 2));
+            return Math.clamp(Runtime.getRuntime().availableProcessors() / 2, min, max);
         }
 
         /** The name that all hosts share, up to 53 characters. Group 7 of "shop" is named "shop.7". Required. */
@@ -365,11 +366,11 @@ public interface RaftHost extends AutoCloseable {
 
         private List<String> problems() {
             List<String> problems = new ArrayList<>();
-            RaftNode.Builder.checkPresent(problems, "cluster", cluster);
-            RaftNode.Builder.checkPresent(problems, "id", id);
-            RaftNode.Builder.checkPresent(problems, "storage", storage);
-            RaftNode.Builder.checkPresent(problems, "transport", transport);
-            RaftNode.Builder.checkPresent(problems, "stateMachines", setups.isEmpty() ? null : setups);
+            SettingChecks.present(problems, "cluster", cluster);
+            SettingChecks.present(problems, "id", id);
+            SettingChecks.present(problems, "storage", storage);
+            SettingChecks.present(problems, "transport", transport);
+            SettingChecks.present(problems, "stateMachines", setups.isEmpty() ? null : setups);
             SettingChecks.range(
                     problems, "the length of cluster", cluster == null ? 1 : cluster.length(), 1, MAX_CLUSTER_LENGTH);
             SettingChecks.range(problems, "consensusThreads", consensusThreads, 1, MAX_THREADS);
@@ -399,6 +400,7 @@ public interface RaftHost extends AutoCloseable {
                             .storage(storage)
                             .transport(transport)
                             .config(config)
+                            .spec()
                             .buildHosted(initial, seams);
                     for (ObjIntConsumer<RaftNode> hook : hooks) {
                         hook.accept(node, group);
@@ -406,7 +408,7 @@ public interface RaftHost extends AutoCloseable {
                     return node;
                 } catch (Throwable e) {
                     if (node == null) {
-                        replica.closeUnusedLoggers(id);
+                        replica.spec().closeUnusedLoggers(id);
                     } else {
                         node.close();
                     }

@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.async.ContextLoader;
+import io.balsa.raft.async.OversizedTurns;
 import io.balsa.raft.async.RelayFuture;
 import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.session.SessionAnswer;

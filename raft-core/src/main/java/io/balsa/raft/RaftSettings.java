@@ -1,7 +1,9 @@
 package io.balsa.raft;
 
-import static io.balsa.raft.SettingChecks.range;
+import static io.balsa.raft.compact.SettingChecks.range;
 
+import io.balsa.raft.compact.MemoryShares;
+import io.balsa.raft.compact.SettingChecks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

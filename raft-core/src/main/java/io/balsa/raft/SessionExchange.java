@@ -4,6 +4,7 @@ import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.async.LocalChannel;
 import io.balsa.raft.async.RelayFuture;
 import io.balsa.raft.async.SessionQueues;
+import io.balsa.raft.async.WrappedCalls;
 import io.balsa.raft.session.FailureMessage;
 import io.balsa.raft.session.SessionAnswer;
 import java.util.Objects;
@@ -98,7 +99,7 @@ final class SessionExchange {
         CompletableFuture<byte[]> answer;
         try {
             answer = Objects.requireNonNull(
-                    SessionQueues.discover(asker::onReached, this::propose), "the session channel returned null");
+                    WrappedCalls.ofSession(asker::onReached, this::propose), "the session channel returned null");
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.balsa.raft.compact.MemoryShares;
 import io.balsa.raft.runtime.agent.Oversize;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

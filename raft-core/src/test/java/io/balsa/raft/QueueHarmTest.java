@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.async.QueueHarm;
 import java.util.Random;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.DisplayName;

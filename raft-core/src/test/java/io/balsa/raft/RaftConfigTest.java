@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.balsa.raft.compact.MemoryShares;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;

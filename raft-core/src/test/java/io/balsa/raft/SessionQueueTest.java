@@ -11,6 +11,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.balsa.raft.async.OwnedFuture;
 import io.balsa.raft.async.SessionQueues;
+import io.balsa.raft.async.WrappedCalls;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ class SessionQueueTest {
     private static final int HARMING_COMMANDS = 2;
     private static final byte[] LARGE = new byte[10 << 20];
     private static final int LARGE_AT_ONCE =
-            (int) Math.max(1, SessionQueues.MAX_SESSION_BYTES / (LARGE.length + SessionQueues.COMMAND_OVERHEAD_BYTES));
+            Math.max(1, SessionQueues.MAX_SESSION_BYTES / (LARGE.length + SessionQueues.COMMAND_OVERHEAD_BYTES));
 
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
     private record Request(byte[] bytes, CompletableFuture<byte[]> reply) {}
@@ -96,7 +97,7 @@ class SessionQueueTest {
     @Test
     void refusesWhatExceedsItsBoundInBytesUntilSpaceIsFreed() {
         propose(session, MAX_UNACKNOWLEDGED);
-        byte[] part = new byte[(int) SessionQueues.MAX_SESSION_BYTES / 16 - SessionQueues.COMMAND_OVERHEAD_BYTES];
+        byte[] part = new byte[SessionQueues.MAX_SESSION_BYTES / 16 - SessionQueues.COMMAND_OVERHEAD_BYTES];
         List<CompletableFuture<Applied>> queued =
                 IntStream.range(0, 16).mapToObj(i -> session.propose(part)).toList();
 
@@ -653,7 +654,7 @@ class SessionQueueTest {
 
     private SessionChannel channelTo(SessionQueues node) {
         return request -> {
-            node.onRequest();
+            WrappedCalls.onSessionRequest(node);
             return hold(request);
         };
     }

@@ -2,10 +2,7 @@ package io.balsa.raft.async;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The limits of a node, host or remote client on the commands that its sessions queue (ADR 151). Each session keeps its own queue, and counts that
@@ -29,8 +26,6 @@ public final class SessionQueues {
      */
     private static final int RESERVE_DIVISOR = 8;
 
-    private static final ThreadLocal<@Nullable Consumer<SessionQueues>> CALLER = new ThreadLocal<>();
-
     private final LongSupplier clock;
     private final long maxBytes;
     private volatile long maxDelayNanos;
@@ -48,25 +43,6 @@ public final class SessionQueues {
         maxDelayNanos = maxDelay.toNanos();
         this.clock = clock;
         this.maxBytes = maxBytes;
-    }
-
-    /** Calls a session's channel, which may be any wrapper, and reports the limits behind it if the request stays on this thread. */
-    public static <T> T discover(Consumer<SessionQueues> onReached, Supplier<T> call) {
-        Consumer<SessionQueues> outer = CALLER.get();
-        CALLER.set(onReached);
-        try {
-            return call.get();
-        } finally {
-            CALLER.set(outer);
-        }
-    }
-
-    /** The owner of these limits has received a session's request on this thread. */
-    public void onRequest() {
-        Consumer<SessionQueues> caller = CALLER.get();
-        if (caller != null) {
-            caller.accept(this);
-        }
     }
 
     /** The owner's clock, in nanoseconds. */

@@ -4,12 +4,15 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SessionChannel;
+import io.balsa.raft.async.Patience;
 import io.balsa.raft.async.PollingWatch;
 import io.balsa.raft.async.RelayFuture;
 import io.balsa.raft.async.SessionQueues;
+import io.balsa.raft.async.WrappedCalls;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.door.NodeDoor;
+import io.balsa.raft.runtime.door.WatchDigest;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.feature.watch.WatchedQuery;
 import io.balsa.raft.runtime.machine.Application;
@@ -18,9 +21,7 @@ import io.balsa.raft.runtime.read.EncodedQuery;
 import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.NodeSessionChannel;
-import io.balsa.raft.runtime.request.Patience;
 import io.balsa.raft.runtime.request.Proposal;
-import io.balsa.raft.runtime.request.WrappedCalls;
 import io.balsa.raft.storage.EntryKind;
 import java.time.Duration;
 import java.util.Objects;
@@ -52,7 +53,7 @@ record NodeRequests(
 
     SessionChannel sessions() {
         return new NodeSessionChannel(parts.loader(), request -> {
-            sessionQueues.onRequest();
+            WrappedCalls.onSessionRequest(sessionQueues);
             Patience patience = WrappedCalls.remotePatience();
             Proposal proposal = patience != null
                     ? remote(request, patience)
@@ -73,7 +74,7 @@ record NodeRequests(
         return lifecycle.ask(node -> submitRead(
                 ReadPolicy.LINEARIZABLE,
                 0,
-                (_, _) -> node.replica.state.replicated.sessions().expiryOf(session)));
+                (_, _) -> node.state().replicated().sessions().expiryOf(session)));
     }
 
     <T> CompletableFuture<T> read(ReadPolicy policy, long minIndex, Supplier<T> query) {
@@ -97,7 +98,7 @@ record NodeRequests(
 
     CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
         WatchedQuery watched = new WatchedQuery(queryHandler(), query);
-        byte[] digest = Watch.digest(Objects.requireNonNull(known, "known"));
+        byte[] digest = WatchDigest.of(Objects.requireNonNull(known, "known"));
         return watch(new Watch.Request<>(
                 watched, digest, deadlineAfter(maxWait), byte[]::clone, known.clone(), completion.forCaller()));
     }
@@ -114,7 +115,7 @@ record NodeRequests(
     CompletableFuture<Optional<byte[]>> awaitDigestChangeFrom(
             long index, Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait) {
         Watch.Request<Optional<byte[]>> request = digestWatch(handler, query, knownDigest, maxWait);
-        return admission.watch(ReadPolicy.LOCAL, node -> node.watchFrom(index, request));
+        return admission.watch(ReadPolicy.LOCAL, reads -> reads.watchFrom(index, request));
     }
 
     private Watch.Request<Optional<byte[]>> digestWatch(
@@ -129,7 +130,7 @@ record NodeRequests(
     }
 
     private <T> CompletableFuture<T> watch(Watch.Request<T> request) {
-        return admission.watch(ReadPolicy.LINEARIZABLE, node -> node.watch(request));
+        return admission.watch(ReadPolicy.LINEARIZABLE, reads -> reads.watch(request));
     }
 
     private QueryHandler queryHandler() {
@@ -141,7 +142,7 @@ record NodeRequests(
             if (node == null || lifecycle.isWitness()) {
                 return query -> Application.answerInRead(queryHandler(), query);
             }
-            boolean timed = node.replica.state.replicated.time().isUsed();
+            boolean timed = node.state().replicated().time().isUsed();
             throw new UnsupportedOperationException(NodeDoor.NO_QUERY_HANDLER + (timed ? "" : " (and is not timed)"));
         }
         return handler;

@@ -20,14 +20,13 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
 
     @Override
     public CompletableFuture<SnapshotInfo> trigger() {
-        return runtime.lifecycle().ask(node -> node.replica.agents.snapshotService.take(Optional.empty()));
+        return runtime.lifecycle().ask(node -> node.snapshots().service().take(Optional.empty()));
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> covering(long index) {
         return runtime.lifecycle()
-                .ask(node ->
-                        new SnapshotCall(node.replica.agents.snapshotService).covering(index, runtime::awaitApplied));
+                .ask(node -> new SnapshotCall(node.snapshots().service()).covering(index, runtime::awaitApplied));
     }
 
     @Override
@@ -36,27 +35,30 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
         // A log that begins right after the snapshot cannot show the term of that entry.
         LogPosition snapshot = latest().map(SnapshotInfo::last).orElse(LogPosition.ZERO);
         return runtime.lifecycle()
-                .ask(node -> node.replica.agents.committedReads.submit(
-                        () -> node.replica.state.commits.read(after, snapshot, maxBytes)));
+                .ask(node -> node.snapshots()
+                        .committedReads()
+                        .submit(() -> node.state().commits().read(after, snapshot, maxBytes)));
     }
 
     @Override
     public Optional<SnapshotInfo> latest() {
-        return runtime.lifecycle().started().flatMap(node -> node.replica.agents.snapshotService.latest());
+        return runtime.lifecycle()
+                .started()
+                .flatMap(node -> node.snapshots().service().latest());
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> export(OutputStream out) {
         Objects.requireNonNull(out, "out");
         return warnIfShort(runtime.lifecycle()
-                .ask(node -> node.replica.agents.snapshotService.export(new SnapshotExport.StreamTarget(out))));
+                .ask(node -> node.snapshots().service().export(new SnapshotExport.StreamTarget(out))));
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> export(Path file) {
         Objects.requireNonNull(file, "file");
         return warnIfShort(runtime.lifecycle()
-                .ask(node -> node.replica.agents.snapshotService.export(new SnapshotExport.FileTarget(file))));
+                .ask(node -> node.snapshots().service().export(new SnapshotExport.FileTarget(file))));
     }
 
     @Override
@@ -66,7 +68,7 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
             return export(file); // which refuses, and says why
         }
         return warnIfShort(runtime.lifecycle()
-                .ask(node -> new SnapshotCall(node.replica.agents.snapshotService).backup(covering(index), file)));
+                .ask(node -> new SnapshotCall(node.snapshots().service()).backup(covering(index), file)));
     }
 
     /**
@@ -94,6 +96,6 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
                 .everyBytes(everyBytes)
                 .trailingEntries(trailingEntries)
                 .build();
-        runtime.lifecycle().requireRunning().replica.agents.snapshotService.thresholds(config);
+        runtime.lifecycle().requireRunning().snapshots().service().thresholds(config);
     }
 }

@@ -3,12 +3,12 @@ package io.balsa.raft.runtime;
 import io.balsa.raft.Applied;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.async.Patience;
 import io.balsa.raft.metrics.RaftMetrics;
 import io.balsa.raft.runtime.door.Diagnosis;
 import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.door.Profile;
 import io.balsa.raft.runtime.request.DeferredWakeups;
-import io.balsa.raft.runtime.request.Patience;
 import io.balsa.raft.runtime.request.SkipOutcome;
 import io.balsa.raft.runtime.telemetry.StateMeter;
 import java.time.Duration;
@@ -53,7 +53,7 @@ record OwnDoor(NodeRequests direct, NodeReports reports) implements NodeDoor {
 
     @Override
     public CompletableFuture<SkipOutcome> skip(long index, boolean isForced) {
-        return direct.lifecycle().ask(node -> node.skip(index, isForced));
+        return direct.lifecycle().ask(node -> node.admin().skip(index, isForced));
     }
 
     @Override

@@ -63,7 +63,7 @@ sealed interface Placement {
     }
 
     /** The receiver to give to the transport. */
-    Transport.Receiver receiverFor(RunningNode node);
+    Transport.Receiver receiverFor(Transport.Receiver node);
 
     /** A node with its own threads, transport and storage. */
     record Standalone(RaftConfig config, ClientDirectory clientAddresses) implements Placement {
@@ -114,7 +114,7 @@ sealed interface Placement {
         }
 
         @Override
-        public Transport.Receiver receiverFor(RunningNode node) {
+        public Transport.Receiver receiverFor(Transport.Receiver node) {
             return clientAddresses.inFrontOf(node);
         }
 
@@ -180,7 +180,7 @@ sealed interface Placement {
         }
 
         @Override
-        public Transport.Receiver receiverFor(RunningNode node) {
+        public Transport.Receiver receiverFor(Transport.Receiver node) {
             return node;
         }
     }

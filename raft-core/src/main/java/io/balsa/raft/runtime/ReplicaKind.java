@@ -10,7 +10,7 @@ import io.balsa.raft.witness.WitnessStores;
 
 /**
  * Whether a node is a full replica or a witness, and the parts in which they differ. It is decided once, when the node is built. The id of a
- * new store records it, and {@link RunningNode} refuses a store of the other kind.
+ * new store records it, and {@link ReplicaAssembly} refuses a store of the other kind.
  */
 enum ReplicaKind {
     FULL,

@@ -14,7 +14,7 @@ public final class ReadSet {
     /** Each further read stands for its whole store. */
     private static final int MAX_RANGES = 16;
 
-    private static final ThreadLocal<@Nullable ReadSet> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<ReadSet> CURRENT = ScopedValue.newInstance();
 
     private final Object node;
     private final Runnable wake;
@@ -32,7 +32,7 @@ public final class ReadSet {
 
     /** The set of the watched query that this thread evaluates; null if it evaluates none. */
     public static @Nullable ReadSet current() {
-        return CURRENT.get();
+        return CURRENT.isBound() ? CURRENT.get() : null;
     }
 
     /** Whether the query is watched on this node. Another node's stores are written by another thread, and must not use the set. */
@@ -43,12 +43,9 @@ public final class ReadSet {
     /** Runs the query, and replaces the ranges with those that it reads. */
     public <T> T collect(Supplier<T> query) {
         noted = 0;
-        ReadSet outer = CURRENT.get();
-        CURRENT.set(this);
         try {
-            return query.get();
+            return ScopedValue.where(CURRENT, this).call(query::get);
         } finally {
-            CURRENT.set(outer);
             keepFirst(noted);
         }
     }

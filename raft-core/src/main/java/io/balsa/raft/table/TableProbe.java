@@ -41,23 +41,17 @@ public final class TableProbe {
         }
     }
 
-    private static final ThreadLocal<@Nullable Listener> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<Listener> CURRENT = ScopedValue.newInstance();
 
     private TableProbe() {}
 
     /** Calls the constructor, and reports the tables that this thread declares meanwhile. */
     public static <M> M construct(Supplier<M> constructor, Listener listener) {
-        Listener outer = CURRENT.get();
-        CURRENT.set(listener);
-        try {
-            return constructor.get();
-        } finally {
-            CURRENT.set(outer);
-        }
+        return ScopedValue.where(CURRENT, listener).call(constructor::get);
     }
 
     /** This thread's listener, which is null outside the testkit. */
     public static @Nullable Listener listener() {
-        return CURRENT.get();
+        return CURRENT.isBound() ? CURRENT.get() : null;
     }
 }

@@ -68,6 +68,7 @@ final class LeaderLoop<C, R, Q, A> implements LeadershipListener {
         stop.run();
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // a virtual thread that never blocks would keep its carrier
     private void repeat(long term, CountDownLatch ended) {
         var client = protocol.client(new NodeChannel(node, command -> node.proposeInTerm(term, command), node::query));
         for (long failures = 0; ended.getCount() > 0; Thread.yield()) {

@@ -116,9 +116,8 @@ class CallbackRequestsTest {
         var _ = appendsOf(1, () -> {
             node.close();
             Proposal late = new Proposal(SteppedNode.bytes("late"));
-            boolean reserved =
-                    running.replica.agents.commandCheck.reserve(late, running.replica.agents.budgets.pending());
-            running.replica.consensus.propose(late, null);
+            boolean reserved = running.proposals().pending().tryReserve(late.sizeBytes());
+            running.admin().consensus().propose(late, null);
             answered.add(reserved && late.future().isDone());
         });
 

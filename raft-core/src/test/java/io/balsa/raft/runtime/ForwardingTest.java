@@ -260,7 +260,7 @@ class ForwardingTest {
         CompletableFuture<Applied> done = cluster.propose(follower, "x");
 
         long term = cluster.server(leader).node.status().term();
-        cluster.server(follower).running().onGone(id(leader));
+        cluster.server(follower).running().receiver().onGone(id(leader));
         cluster.deliver(new Heartbeat(term + 5, id(leader), id(follower), 0, 1));
 
         assertUnknown(done);
@@ -273,9 +273,10 @@ class ForwardingTest {
         cluster.loses = message -> message instanceof ForwardedProposal || message instanceof ForwardedFailure;
         CompletableFuture<Applied> lost = cluster.propose(follower, "x");
         long term = cluster.server(leader).node.status().term();
-        cluster.server(follower).running().onGone(id(leader));
+        cluster.server(follower).running().receiver().onGone(id(leader));
         cluster.server(follower)
                 .running()
+                .receiver()
                 .onFrame(
                         id(leader),
                         Sender.GROUP,

@@ -13,7 +13,7 @@ import io.balsa.raft.message.ForwardedResult;
 import io.balsa.raft.message.ReadReply;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.runtime.door.NodeDoor;
-import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.door.WatchDigest;
 import io.balsa.raft.transport.Frame;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +50,7 @@ final class HeldReadsTest {
                 node.barrier(),
                 NodeDoor.of(node)
                         .awaitDigestChange(
-                                Optional.of(query -> query), new byte[1], Watch.digest(new byte[0]), MOMENT));
+                                Optional.of(query -> query), new byte[1], WatchDigest.of(new byte[0]), MOMENT));
         cluster.advance(MOMENT);
         assertThat(reads).noneMatch(CompletableFuture::isDone);
 

@@ -289,8 +289,8 @@ class PlannedChangeTest {
     void deadLeader() {
         start(3, SteppedNode.config().preVote(true));
         cluster.stop(leader);
-        cluster.server(successor).running().onGone(NodeId.of(leader));
-        cluster.server(third).running().onGone(NodeId.of(leader));
+        cluster.server(successor).running().receiver().onGone(NodeId.of(leader));
+        cluster.server(third).running().receiver().onGone(NodeId.of(leader));
         CompletableFuture<Applied> done = cluster.propose(third, "x");
 
         cluster.advance(Duration.ofSeconds(1));

@@ -11,7 +11,7 @@ import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.ReadRequest;
 import io.balsa.raft.runtime.door.NodeDoor;
-import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.door.WatchDigest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -135,7 +135,7 @@ final class QuietGroupTest {
     private CompletableFuture<Optional<byte[]>> watchOnFollower() {
         QueryHandler count = query -> new byte[cluster.applied(follower).size()];
         CompletableFuture<Optional<byte[]>> watch = NodeDoor.of(cluster.node(follower))
-                .awaitDigestChange(Optional.of(count), new byte[0], Watch.digest(new byte[0]), Duration.ofHours(1));
+                .awaitDigestChange(Optional.of(count), new byte[0], WatchDigest.of(new byte[0]), Duration.ofHours(1));
         cluster.settle();
         assertThat(watch).isNotDone();
         cluster.sent.clear();

@@ -261,14 +261,7 @@ class VerdictsTest {
 
         assertThat(cluster.problems(stuck)).contains(RaftHealth.Kind.STUCK);
         assertThat(NodeDoor.of(cluster.node(stuck)).thrownCount()).isOne();
-        assertThat(cluster.stepped
-                        .server(stuck)
-                        .running()
-                        .replica
-                        .agents
-                        .budgets
-                        .committed()
-                        .used())
+        assertThat(cluster.stepped.server(stuck).running().agents().unappliedBytes())
                 .as("its share of a budget that a host's groups have in common")
                 .isZero();
         cluster.fix(stuck);

@@ -21,6 +21,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.runtime.door.NodeDoor;
+import io.balsa.raft.runtime.door.WatchDigest;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
@@ -193,7 +194,7 @@ class WatchesTest {
     void handlers() throws Exception {
         NodeDoor node = NodeDoor.of(single());
         QueryHandler other = query -> bytes("other");
-        byte[] known = Watch.digest(bytes("0"));
+        byte[] known = WatchDigest.of(bytes("0"));
 
         var own = node.awaitDigestChange(Optional.empty(), bytes("q"), known, Duration.ofMillis(50));
         var foreign = node.awaitDigestChange(Optional.of(other), bytes("q"), known, HOUR);
@@ -275,7 +276,7 @@ class WatchesTest {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> node.awaitChange(bytes("q"), bytes("0"), HOUR.plusNanos(1)));
-        assertThatThrownBy(node.awaitChange(new byte[Watch.MAX_QUERY_BYTES + 1], bytes("0"), HOUR)::join)
+        assertThatThrownBy(node.awaitChange(new byte[WatchDigest.MAX_QUERY_BYTES + 1], bytes("0"), HOUR)::join)
                 .hasCauseInstanceOf(ProposalRefusedException.class)
                 .hasMessageContaining("exceeds the limit of 65536");
         assertThat(node.metrics().commands().refused()).containsEntry("TOO_LARGE", 1L);

@@ -120,7 +120,7 @@ final class WitnessCluster implements AutoCloseable {
     }
 
     long firstLogIndex(long id) {
-        return stepped.server(id).running().replica.agents.firstLogIndex();
+        return stepped.server(id).running().snapshots().firstLogIndex().getAsLong();
     }
 
     List<Long> voters() {

@@ -12,6 +12,7 @@ import io.balsa.raft.SessionChannel;
 import io.balsa.raft.SessionExpiredException;
 import io.balsa.raft.SessionRetry;
 import io.balsa.raft.async.ContextLoader;
+import io.balsa.raft.async.WrappedCalls;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.protocol.Item;
@@ -182,7 +183,7 @@ public final class RemoteGroup extends ContextLoader.Owner implements ServiceCha
 
         @Override
         public CompletableFuture<byte[]> propose(byte[] request) {
-            client.sessionQueues().onRequest();
+            WrappedCalls.onSessionRequest(client.sessionQueues());
             return deliver(core.send(Item.session(id, request.clone()), completion.forCaller()));
         }
     }

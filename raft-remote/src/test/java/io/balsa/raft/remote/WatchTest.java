@@ -17,7 +17,7 @@ import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.WatchBatch;
 import io.balsa.raft.remote.routing.JdkExchange;
-import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.door.WatchDigest;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.typed.Codec;
 import java.io.IOException;
@@ -106,7 +106,7 @@ class WatchTest {
 
     @Test
     void aRequestEndsIfTheApplyThreadHangs() throws Exception {
-        WatchBatch.Condition condition = new WatchBatch.Condition(Batch.MAX_WAIT_MILLIS, Watch.digest(total(0)));
+        WatchBatch.Condition condition = new WatchBatch.Condition(Batch.MAX_WAIT_MILLIS, WatchDigest.of(total(0)));
         Batch batch = new Batch(Account.CLUSTER, 200, 0, List.of(READ));
         Socket socket = send(endpoint(), new WatchBatch(1, List.of(), List.of(condition), batch).encode());
         CompletableFuture<Boolean> released = new CompletableFuture<>();
@@ -404,7 +404,7 @@ class WatchTest {
 
     /** A request that waits for a deposit for longer than a test lasts. */
     private static byte[] longWatch(long id, List<Long> replaces) {
-        WatchBatch.Condition condition = new WatchBatch.Condition(Batch.MAX_WAIT_MILLIS, Watch.digest(total(0)));
+        WatchBatch.Condition condition = new WatchBatch.Condition(Batch.MAX_WAIT_MILLIS, WatchDigest.of(total(0)));
         return new WatchBatch(
                         id,
                         replaces,

@@ -13,7 +13,7 @@ import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.admin.json.StatusJson;
 import io.balsa.raft.runtime.door.NodeDoor;
 import io.balsa.raft.runtime.door.PollingOnlyException;
-import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.door.WatchDigest;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -120,7 +120,7 @@ class WrappedNodeTest {
     void aWrapperThatChangesQueriesIsPolledThoughBothAnswersAreEqual() {
         NodeDoor tenant = NodeDoor.of(wrapper(key -> "tenant/" + key, answer -> answer));
 
-        var watch = tenant.awaitDigestChange(Optional.empty(), bytes("b"), Watch.digest(bytes("")), LONG);
+        var watch = tenant.awaitDigestChange(Optional.empty(), bytes("b"), WatchDigest.of(bytes("")), LONG);
 
         assertThatThrownBy(watch::get).hasMessageContaining("only polling");
     }
@@ -128,7 +128,7 @@ class WrappedNodeTest {
     @Test
     void aCancelledWatchLeavesTheNode() {
         NodeDoor watches = NodeDoor.of(wrapper(key -> key, answer -> answer));
-        var watch = watches.awaitDigestChange(Optional.empty(), bytes("a"), Watch.digest(bytes("1")), LONG);
+        var watch = watches.awaitDigestChange(Optional.empty(), bytes("a"), WatchDigest.of(bytes("1")), LONG);
         awaitWatches(1);
 
         watch.cancel(false);
@@ -156,7 +156,7 @@ class WrappedNodeTest {
         assertThat(StatusJson.applyFacts(stub)).isEmpty();
         assertThat(NodeDoor.of(stub).profile()).isEmpty();
         assertThat(NodeDoor.of(stub).onlyAwaitsLeader(1)).isFalse();
-        assertThat(NodeDoor.of(stub).awaitDigestChange(Optional.empty(), bytes("a"), Watch.digest(bytes("")), LONG))
+        assertThat(NodeDoor.of(stub).awaitDigestChange(Optional.empty(), bytes("a"), WatchDigest.of(bytes("")), LONG))
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()
                 .withCauseInstanceOf(PollingOnlyException.class);

@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.agent;
 
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.async.OversizedTurns;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
@@ -14,7 +15,7 @@ import java.util.OptionalInt;
 public final class Oversize {
 
     /** The largest command for which the memory budget sizes the queues. */
-    public static final int ORDINARY_BYTES = 4 << 20;
+    public static final int ORDINARY_BYTES = OversizedTurns.ORDINARY_BYTES;
 
     /** The threshold of a node whose commands are all ordinary. */
     public static final int NEVER = Integer.MAX_VALUE;

@@ -27,6 +27,11 @@ public final class CommittedEntries {
         this.budget = budget;
     }
 
+    /** The bytes of the entries that wait in memory to be applied. */
+    public long queuedBytes() {
+        return budget.used();
+    }
+
     /**
      * Called by the consensus agent.
      *

@@ -5,11 +5,10 @@ import io.balsa.raft.QueryHandler;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.async.ContextLoader;
+import io.balsa.raft.async.Patience;
 import io.balsa.raft.metrics.RaftMetrics;
 import io.balsa.raft.runtime.feature.watch.PendingWatch;
-import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.request.DeferredWakeups;
-import io.balsa.raft.runtime.request.Patience;
 import io.balsa.raft.runtime.request.SkipOutcome;
 import io.balsa.raft.runtime.telemetry.StateMeter;
 import java.time.Duration;
@@ -91,7 +90,7 @@ public interface NodeDoor {
      *
      * @param handler the handler of the query; empty to use the state machine. Equal queries share an evaluation if
      *     their handlers are equal
-     * @param knownDigest the {@link Watch#digest} of the known answer
+     * @param knownDigest the {@link WatchDigest#of} of the known answer
      * @return the new answer, which equal watches share, so the caller must not modify it; empty if the answer is
      *     unchanged; or a {@link PollingOnlyException}
      */

@@ -1,7 +1,7 @@
 package io.balsa.raft.runtime.door;
 
 import io.balsa.raft.RaftHost;
-import io.balsa.raft.runtime.request.WrappedCalls;
+import io.balsa.raft.async.WrappedCalls;
 import io.balsa.raft.runtime.telemetry.Durations;
 import java.time.Duration;
 import java.util.Optional;

@@ -5,12 +5,11 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.async.SharedThreads;
+import io.balsa.raft.async.WrappedCalls;
 import io.balsa.raft.runtime.feature.watch.PendingWatch;
-import io.balsa.raft.runtime.feature.watch.Watch;
-import io.balsa.raft.runtime.machine.Application;
-import io.balsa.raft.runtime.request.WrappedCalls;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -72,7 +71,11 @@ final class WrappedWatch extends CompletableFuture<Optional<byte[]>> implements 
         if (handler.isEmpty()) {
             return wrapper.query(policy, minIndex, query.clone());
         }
-        return wrapper.read(policy, minIndex, () -> Application.answerInRead(handler.get(), query.clone()));
+        return wrapper.read(
+                policy,
+                minIndex,
+                () -> Objects.requireNonNull(handler.get().query(query.clone()), "the query handler returned null")
+                        .clone());
     }
 
     private void awaitSignal(Duration maxWait) {
@@ -97,7 +100,7 @@ final class WrappedWatch extends CompletableFuture<Optional<byte[]>> implements 
     }
 
     private boolean isKnown(byte[] answer) {
-        return Arrays.equals(Watch.digest(answer), knownDigest);
+        return Arrays.equals(WatchDigest.of(answer), knownDigest);
     }
 
     private <T> void take(Supplier<CompletableFuture<T>> next, Consumer<T> onResult) {

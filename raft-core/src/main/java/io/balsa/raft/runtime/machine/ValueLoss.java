@@ -46,27 +46,20 @@ public final class ValueLoss {
 
     private static final int MAX_CAUSES = 32;
 
-    // Null between questions, so that a pooled thread keeps no class of this library loaded.
-    private static final ThreadLocal<@Nullable Question> QUESTION = new ThreadLocal<>();
+    private static final ScopedValue<Question> QUESTION = ScopedValue.newInstance();
 
     private ValueLoss() {}
 
     /** Encodes a value for the library. */
     public static <T> Encoded encode(Purpose purpose, Function<T, byte[]> encoder, T value) {
-        Question outer = QUESTION.get();
         Question question = new Question(purpose);
-        QUESTION.set(question);
-        try {
-            return new Encoded(encoder.apply(value), question.loss);
-        } finally {
-            QUESTION.set(outer);
-        }
+        byte[] bytes = ScopedValue.where(QUESTION, question).call(() -> encoder.apply(value));
+        return new Encoded(bytes, question.loss);
     }
 
     /** Why this thread encodes; null if the application has called the codec, or the library has for a snapshot or a query. */
     public static @Nullable Purpose purpose() {
-        Question question = QUESTION.get();
-        return question == null ? null : question.purpose;
+        return QUESTION.isBound() ? QUESTION.get().purpose : null;
     }
 
     /** Whether this thread's state has the library level of exact values. A thread without a state has the latest level. */
@@ -97,9 +90,9 @@ public final class ValueLoss {
      * @throws Refusal unless the loss must be tolerated here
      */
     public static void report(String loss) {
-        Question question = QUESTION.get();
         Call call = Call.current();
-        if (question != null) {
+        if (QUESTION.isBound()) {
+            Question question = QUESTION.get();
             question.loss = question.loss == null ? loss : question.loss;
         } else if (isExact() && mayFail(call.kind())) {
             if (isForCaller()) {

@@ -32,7 +32,7 @@ final class QueryRunners {
     private static final int FIRST_LOOK = 2;
     private static final int MAX_READS_PER_LOOK = 64;
 
-    private static final ThreadLocal<@Nullable QueryRunners> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<QueryRunners> CURRENT = ScopedValue.newInstance();
 
     /** A query and its callbacks. */
     interface Task {
@@ -72,7 +72,7 @@ final class QueryRunners {
 
     /** Whether this thread runs a query or a callback for any replica. */
     static boolean ownsCurrentThread() {
-        return CURRENT.get() != null;
+        return CURRENT.isBound();
     }
 
     /** Queues a task. Returns false if the node has stopped. */
@@ -116,8 +116,10 @@ final class QueryRunners {
     }
 
     private void runSlice() {
-        QueryRunners outer = CURRENT.get();
-        CURRENT.set(this);
+        ScopedValue.where(CURRENT, this).run(this::runTurns);
+    }
+
+    private void runTurns() {
         Turn turn = null;
         try {
             long startNanos = clock.nanoTime();
@@ -131,7 +133,7 @@ final class QueryRunners {
                 turn = next(turn, nowNanos);
             }
         } finally {
-            CURRENT.set(outer);
+
             endRunner(turn);
         }
     }
@@ -319,7 +321,7 @@ final class QueryRunners {
 
     /** Waits, after {@link #stop}, until no other thread runs a query or a callback. Returns whether that happened in time. */
     synchronized boolean awaitIdle(long deadlineNanos) {
-        int own = equals(CURRENT.get()) ? 1 : 0;
+        int own = CURRENT.isBound() && equals(CURRENT.get()) ? 1 : 0;
         while (running.size() > own) {
             long leftNanos = deadlineNanos - clock.nanoTime();
             if (leftNanos <= 0) {

@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.read;
 
 import io.balsa.raft.runtime.agent.AtomicFields;
+import io.balsa.raft.runtime.door.StartedRead;
 import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.runtime.request.RequestFuture;
 import java.lang.invoke.MethodHandles;
@@ -59,7 +60,7 @@ public final class ReadSlots {
     }
 
     /** A future that frees its slot before its callbacks run, so that a callback can retry the read. */
-    public class Slot<T> extends RequestFuture<T> {
+    public class Slot<T> extends RequestFuture<T> implements StartedRead {
         private static final int WAITING = 0;
         private static final int CANCELLED = 1;
         private static final int RELEASED = 2;
@@ -78,7 +79,7 @@ public final class ReadSlots {
             STARTED.setRelease(this, true); // only a hint, so it needs no fence
         }
 
-        /** Whether the query has begun to run, after which a retry elsewhere would repeat its work. */
+        @Override
         public boolean hasStarted() {
             return started;
         }

@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime.request;
 
+import io.balsa.raft.async.WrappedCalls;
+
 /** Where a node or a client completes the future of a request. */
 public enum Completion {
     /** Where the application's callbacks run, which may block. */

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.request;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.async.Patience;
 import io.balsa.raft.storage.EntryKind;
 import java.util.concurrent.CompletableFuture;
 

@@ -12,6 +12,7 @@ import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.TimeBudget;
+import io.balsa.raft.runtime.door.WatchDigest;
 import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.feature.watch.WatchPace;
@@ -75,7 +76,7 @@ class ParkedReadsTest {
     private Watch<String> watch(String key, String known) {
         Watch<String> watch = watchSlots.acquire(new Watch.Request<>(
                 new WatchedQuery(handler, bytes(key)),
-                Watch.digest(bytes(known)),
+                WatchDigest.of(bytes(known)),
                 nowNanos + MINUTE,
                 answer -> new String(answer, UTF_8),
                 UNCHANGED,
@@ -315,7 +316,7 @@ class ParkedReadsTest {
     @Test
     @DisplayName("are refused beyond the total size of their queries, until one ends")
     void totalSize() {
-        String largest = "q".repeat(Watch.MAX_QUERY_BYTES);
+        String largest = "q".repeat(WatchDigest.MAX_QUERY_BYTES);
         List<Watch<String>> watches =
                 IntStream.range(0, 256).mapToObj(i -> watch(largest, "0")).toList();
         assertThatThrownBy(() -> watch("a", "0")).hasMessageContaining("exceed 16777216 bytes in total");

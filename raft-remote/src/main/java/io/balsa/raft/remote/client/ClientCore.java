@@ -8,7 +8,7 @@ import io.balsa.raft.remote.client.Quota.Traffic;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.LargeCommands;
 import io.balsa.raft.remote.protocol.Reply;
-import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.door.WatchDigest;
 import io.balsa.raft.runtime.request.Completion;
 import io.balsa.raft.typed.FollowUp;
 import java.net.URI;
@@ -177,13 +177,14 @@ public final class ClientCore {
         if (maxWait.isNegative() || maxWait.compareTo(MAX_WAIT) > 0) {
             throw new IllegalArgumentException("maxWait must be 0 to 1 hour, not " + maxWait);
         }
-        if (query.length > Watch.MAX_QUERY_BYTES) {
+        if (query.length > WatchDigest.MAX_QUERY_BYTES) {
             return CompletableFuture.failedFuture(new ProposalRefusedException(
                     ProposalRefusedException.Reason.TOO_LARGE,
-                    "a watched query of " + query.length + " bytes exceeds the limit of " + Watch.MAX_QUERY_BYTES));
+                    "a watched query of " + query.length + " bytes exceeds the limit of "
+                            + WatchDigest.MAX_QUERY_BYTES));
         }
         long endNanos = environment.nanoTime() + maxWait.toNanos();
-        byte[] digest = Watch.digest(known);
+        byte[] digest = WatchDigest.of(known);
         return admit(
                 group, Traffic.WATCHES, query, endNanos, completion, call -> watches.start(group, call, known, digest));
     }

@@ -1,7 +1,7 @@
 package io.balsa.raft.remote.client;
 
+import io.balsa.raft.async.Patience;
 import io.balsa.raft.remote.protocol.Reply;
-import io.balsa.raft.runtime.request.Patience;
 import java.net.URI;
 import java.util.BitSet;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.balsa.raft.remote.client;
 
 import io.balsa.raft.async.ContextLoader;
+import io.balsa.raft.async.Patience;
 import io.balsa.raft.async.SessionQueues;
 import io.balsa.raft.remote.io.HeapBufferPool;
 import io.balsa.raft.remote.io.JettyThreads;
@@ -11,7 +12,6 @@ import io.balsa.raft.remote.protocol.ReplyDecoder;
 import io.balsa.raft.remote.protocol.WatchBatch;
 import io.balsa.raft.remote.protocol.Withdrawal;
 import io.balsa.raft.remote.routing.Router;
-import io.balsa.raft.runtime.request.Patience;
 import java.io.EOFException;
 import java.net.URI;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package io.balsa.raft.remote.protocol;
 
+import io.balsa.raft.async.OversizedTurns;
 import io.balsa.raft.session.SessionRequest;
 import java.util.concurrent.TimeUnit;
 
@@ -7,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 public final class LargeCommands {
 
     /** The largest command that is not large. */
-    public static final int ORDINARY_BYTES = 4 << 20;
+    public static final int ORDINARY_BYTES = OversizedTurns.ORDINARY_BYTES;
 
     /** Covers the longest cluster name, the headers of a batch, an item and a session, and the {@link HistoryTrailer}. */
     public static final int ENVELOPE_BYTES = 2 << 10;

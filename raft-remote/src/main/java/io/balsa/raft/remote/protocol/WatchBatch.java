@@ -1,6 +1,6 @@
 package io.balsa.raft.remote.protocol;
 
-import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.door.WatchDigest;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ public record WatchBatch(long id, List<Long> replaces, List<Condition> condition
 
     public static final String PATH = "/v1/watch";
     public static final int MAX_REPLACED = 64;
-    public static final int CONDITION_BYTES = Integer.BYTES + Watch.DIGEST_BYTES;
+    public static final int CONDITION_BYTES = Integer.BYTES + WatchDigest.DIGEST_BYTES;
 
     /** Begins the text of a {@code BUSY} reply if the node has no capacity for the watch. */
     public static final String NODE_IS_FULL = "the node is full: ";
@@ -73,7 +73,7 @@ public record WatchBatch(long id, List<Long> replaces, List<Condition> condition
             List<Condition> conditions = new ArrayList<>();
             for (int count = Batch.atMost("the watch count", in.getInt(), Batch.MAX_ITEMS); count > 0; count--) {
                 int waitMillis = Batch.atMost("a watch's wait", in.getInt(), Batch.MAX_WAIT_MILLIS);
-                byte[] digest = new byte[Watch.DIGEST_BYTES];
+                byte[] digest = new byte[WatchDigest.DIGEST_BYTES];
                 in.get(digest);
                 conditions.add(new Condition(waitMillis, digest));
             }

@@ -1,5 +1,6 @@
 package io.balsa.raft.remote.server;
 
+import io.balsa.raft.async.Patience;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Limits;
 import io.balsa.raft.remote.http.Request;
@@ -11,7 +12,6 @@ import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.TakesLargeBatches;
 import io.balsa.raft.remote.protocol.Withdrawal;
 import io.balsa.raft.remote.routing.Router;
-import io.balsa.raft.runtime.request.Patience;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.Reply.Status;
 import io.balsa.raft.runtime.door.NodeDoor;
-import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.door.WatchDigest;
 import io.balsa.raft.session.SessionAnswer;
 import java.time.Duration;
 import java.util.List;
@@ -122,7 +122,7 @@ final class FollowUps {
                         executed.index(),
                         queries.map(each -> new GroupHandler(each, command.group())),
                         followUp.query(),
-                        Watch.digest(executed.result()),
+                        WatchDigest.of(executed.result()),
                         WAIT);
             } catch (RuntimeException e) {
                 watch = CompletableFuture.failedFuture(e);

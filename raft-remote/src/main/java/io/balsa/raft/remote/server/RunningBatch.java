@@ -1,6 +1,7 @@
 package io.balsa.raft.remote.server;
 
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.async.Patience;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
@@ -8,8 +9,7 @@ import io.balsa.raft.remote.protocol.LargeCommands;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.server.ReplyBudget.Use;
 import io.balsa.raft.runtime.door.NodeDoor;
-import io.balsa.raft.runtime.read.ReadSlots;
-import io.balsa.raft.runtime.request.Patience;
+import io.balsa.raft.runtime.door.StartedRead;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -36,7 +36,7 @@ public final class RunningBatch implements AutoCloseable {
 
     record Read(int item, Future<?> future) {
         boolean isWaiting() {
-            return !future.isDone() && !(future instanceof ReadSlots.Slot<?> slot && slot.hasStarted());
+            return !future.isDone() && !(future instanceof StartedRead read && read.hasStarted());
         }
     }
 

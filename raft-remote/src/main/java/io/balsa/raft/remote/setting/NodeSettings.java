@@ -73,7 +73,7 @@ public record NodeSettings(Settings settings) {
         return own.stream().findFirst();
     }
 
-    /** @param policy the application's own, which makes the node self-managed */
+    /** Sets up the node. The application's own policy makes it self-managed. */
     public RaftNode.Builder applyTo(RaftNode.Builder node, Optional<MembershipPolicy> policy) {
         node.cluster(cluster()).id(id());
         settings.forEachId("node.members", node::member);
@@ -123,7 +123,7 @@ public record NodeSettings(Settings settings) {
         return settings.applyTo(defaults, "config").build();
     }
 
-    /** @param bundles resolves {@code peers.ssl-bundle}, which only Spring has */
+    /** Builds the transport. Only Spring can resolve the name of an SSL bundle. */
     public HttpTransport transport(Function<String, @Nullable Tls> bundles) {
         Endpoint listen = settings.find("peers.listen", Endpoint::parse)
                 .or(() -> ownEntry("node.address-overrides")

@@ -100,10 +100,10 @@ public record Settings(Map<String, String> values) {
 
     private static int editDistance(String from, String to) {
         int[] row = IntStream.rangeClosed(0, to.length()).toArray();
-        for (char letter : from.toCharArray()) {
+        for (int at = 0; at < from.length(); at++) {
             int diagonal = row[0]++;
             for (int i = 1; i < row.length; i++) {
-                int replaced = diagonal + (letter == to.charAt(i - 1) ? 0 : 1);
+                int replaced = diagonal + (from.charAt(at) == to.charAt(i - 1) ? 0 : 1);
                 diagonal = row[i];
                 row[i] = Math.min(replaced, Math.min(row[i], row[i - 1]) + 1);
             }

@@ -1,5 +1,6 @@
 package io.balsa.raft.remote.server;
 
+import io.balsa.raft.async.Patience;
 import io.balsa.raft.remote.client.Environment;
 import io.balsa.raft.remote.client.Environment.Ending;
 import io.balsa.raft.remote.http.Caller;
@@ -7,7 +8,6 @@ import io.balsa.raft.remote.http.Limits;
 import io.balsa.raft.remote.http.Right;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
-import io.balsa.raft.runtime.request.Patience;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.world.World;
 import java.net.URI;

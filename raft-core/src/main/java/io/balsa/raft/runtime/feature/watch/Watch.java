@@ -1,11 +1,10 @@
 package io.balsa.raft.runtime.feature.watch;
 
+import io.balsa.raft.runtime.door.WatchDigest;
 import io.balsa.raft.runtime.read.PendingRead;
 import io.balsa.raft.runtime.read.ReadSlots;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Completion;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.function.Function;
 
@@ -15,9 +14,6 @@ import java.util.function.Function;
  * result changes or the wait ends.
  */
 public final class Watch<T> extends ReadSlots.Slot<T> implements PendingWatch {
-
-    public static final int DIGEST_BYTES = 32;
-    public static final int MAX_QUERY_BYTES = 64 << 10;
 
     /** What a caller waits for, and how its result is formed. */
     public static final class Request<T> {
@@ -39,9 +35,9 @@ public final class Watch<T> extends ReadSlots.Slot<T> implements PendingWatch {
                 Function<byte[], T> changed,
                 T unchanged,
                 Completion completion) {
-            if (knownDigest.length != DIGEST_BYTES) {
+            if (knownDigest.length != WatchDigest.DIGEST_BYTES) {
                 throw new IllegalArgumentException(
-                        "a digest has " + DIGEST_BYTES + " bytes, not " + knownDigest.length);
+                        "a digest has " + WatchDigest.DIGEST_BYTES + " bytes, not " + knownDigest.length);
             }
             this.query = query;
             this.knownDigest = knownDigest;
@@ -65,19 +61,6 @@ public final class Watch<T> extends ReadSlots.Slot<T> implements PendingWatch {
         readSlots.super(request.completion);
         this.slots = slots;
         this.request = request;
-    }
-
-    /** The SHA-256 digest of an answer. */
-    public static byte[] digest(byte[] answer) {
-        return newDigester().digest(answer);
-    }
-
-    public static MessageDigest newDigester() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
     }
 
     @Override

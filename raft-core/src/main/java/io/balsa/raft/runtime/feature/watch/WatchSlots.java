@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.feature.watch;
 
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ProposalRefusedException.Reason;
+import io.balsa.raft.runtime.door.WatchDigest;
 import io.balsa.raft.runtime.read.ReadSlots;
 import java.util.function.Consumer;
 
@@ -28,10 +29,10 @@ public final class WatchSlots {
      */
     public synchronized <T> Watch<T> acquire(Watch.Request<T> request) {
         int sizeBytes = request.query().sizeBytes();
-        if (sizeBytes > Watch.MAX_QUERY_BYTES) {
+        if (sizeBytes > WatchDigest.MAX_QUERY_BYTES) {
             throw new ProposalRefusedException(
                     Reason.TOO_LARGE,
-                    "the watched query of " + sizeBytes + " bytes exceeds the limit of " + Watch.MAX_QUERY_BYTES);
+                    "the watched query of " + sizeBytes + " bytes exceeds the limit of " + WatchDigest.MAX_QUERY_BYTES);
         }
         if (count >= readSlots.limit() / 2) {
             throw overloaded("too many watches: the limit is " + readSlots.limit() / 2 + ", half of maxPendingReads");

@@ -13,6 +13,7 @@ import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.apply.CommittedEntries;
 import io.balsa.raft.runtime.apply.StateWithoutSnapshots;
+import io.balsa.raft.runtime.door.WatchDigest;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.feature.watch.WatchSlots;
 import io.balsa.raft.runtime.feature.watch.WatchedQuery;
@@ -90,7 +91,7 @@ class QuarantineTest {
         WatchedQuery query = new WatchedQuery(bytes -> known, new byte[0]);
         Watch<byte[]> watch = new WatchSlots(slots, agent.reads()::onWatchCancelled)
                 .acquire(new Watch.Request<>(
-                        query, Watch.digest(known), 1, answer -> answer, known, Completion.ON_EXECUTOR));
+                        query, WatchDigest.of(known), 1, answer -> answer, known, Completion.ON_EXECUTOR));
         agent.reads().readAt(0, watch.asRead());
         work();
         assertThat(watch.isParked()).isTrue();

@@ -11,6 +11,7 @@ import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.TimeBudget;
+import io.balsa.raft.runtime.door.WatchDigest;
 import io.balsa.raft.runtime.machine.Application;
 import io.balsa.raft.runtime.read.ReadSlots;
 import io.balsa.raft.runtime.request.CallbackRequests;
@@ -82,7 +83,7 @@ final class WatchedNode implements AutoCloseable {
     Watch<String> watch(String query, String known) {
         Watch<String> watch = slots.acquire(new Watch.Request<>(
                 new WatchedQuery(handler, query.getBytes(UTF_8)),
-                Watch.digest(known.getBytes(UTF_8)),
+                WatchDigest.of(known.getBytes(UTF_8)),
                 nowNanos + TimeUnit.HOURS.toNanos(1),
                 answer -> new String(answer, UTF_8),
                 "unchanged",

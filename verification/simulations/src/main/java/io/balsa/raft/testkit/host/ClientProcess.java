@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit.host;
 
+import io.balsa.raft.async.Patience;
 import io.balsa.raft.remote.client.Environment;
 import io.balsa.raft.remote.protocol.Reply;
-import io.balsa.raft.runtime.request.Patience;
 import io.balsa.raft.testkit.world.World;
 import java.net.URI;
 import java.util.List;

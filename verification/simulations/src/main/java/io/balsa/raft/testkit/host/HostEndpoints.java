@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.host;
 
 import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 
+import io.balsa.raft.async.Patience;
 import io.balsa.raft.remote.GroupQueries;
 import io.balsa.raft.remote.client.Environment.Ending;
 import io.balsa.raft.remote.host.HostGroups;
@@ -13,7 +14,6 @@ import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.ReplyDecoder;
 import io.balsa.raft.remote.server.Dispatcher;
 import io.balsa.raft.remote.server.RunningBatch;
-import io.balsa.raft.runtime.request.Patience;
 import io.balsa.raft.testkit.world.World;
 import java.net.URI;
 import java.nio.ByteBuffer;

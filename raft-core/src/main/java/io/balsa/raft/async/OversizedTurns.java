@@ -1,7 +1,5 @@
-package io.balsa.raft;
+package io.balsa.raft.async;
 
-import io.balsa.raft.async.SessionQueues;
-import io.balsa.raft.runtime.agent.Oversize;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
@@ -12,19 +10,22 @@ import java.util.TreeMap;
  * refuse the others, which would then use up their retries and copy their bytes for each. The session's window bounds those that wait.
  * Guarded by its {@link OpenCommands}.
  */
-final class OversizedTurns {
+public final class OversizedTurns {
+
+    /** The largest command that is not large. */
+    public static final int ORDINARY_BYTES = 4 << 20;
 
     // The commands' sizes, by sequence number.
     private final NavigableMap<Long, Integer> sent = new TreeMap<>();
     private final NavigableMap<Long, Integer> waiting = new TreeMap<>();
     private long sentBytes;
 
-    static boolean isOversized(byte[] command) {
-        return command.length > Oversize.ORDINARY_BYTES;
+    public static boolean isOversized(byte[] command) {
+        return command.length > ORDINARY_BYTES;
     }
 
     /** Whether this command has its turn. Otherwise it waits until {@link #next} returns it. */
-    boolean tryTake(long sequence, int bytes) {
+    public boolean tryTake(long sequence, int bytes) {
         if (sent.containsKey(sequence)) {
             return true;
         }
@@ -37,12 +38,12 @@ final class OversizedTurns {
         return isFree;
     }
 
-    boolean hasWaiting() {
+    public boolean hasWaiting() {
         return !waiting.isEmpty();
     }
 
     /** Gives the oldest waiting command its turn, if it fits now. */
-    OptionalLong next() {
+    public OptionalLong next() {
         Map.Entry<Long, Integer> oldest = waiting.firstEntry();
         if (oldest == null || !fits(oldest.getValue())) {
             return OptionalLong.empty();
@@ -62,13 +63,13 @@ final class OversizedTurns {
     }
 
     /** Ends this command's turn, if it has one. */
-    void release(long sequence) {
+    public void release(long sequence) {
         Integer bytes = sent.isEmpty() ? null : sent.remove(sequence);
         sentBytes -= bytes == null ? 0 : bytes;
     }
 
     /** The oldest command in flight, if this one waits for its turn. */
-    OptionalLong awaitedBy(long sequence) {
+    public OptionalLong awaitedBy(long sequence) {
         return waiting.containsKey(sequence) && !sent.isEmpty()
                 ? OptionalLong.of(sent.firstKey())
                 : OptionalLong.empty();

@@ -1,4 +1,4 @@
-package io.balsa.raft;
+package io.balsa.raft.compact;
 
 /**
  * The division of the {@link RaftConfig#memoryBudget}. Each part gets the minimum that fits the longest message, plus a share of the rest.
@@ -11,17 +11,17 @@ package io.balsa.raft;
  * @param cacheBytes for {@link RaftConfig#logCacheBytes}
  * @param windowBytes for {@link RaftConfig#maxInflightBytes}
  */
-record MemoryShares(
+public record MemoryShares(
         int batchBytes, int chunkBytes, long inboxBytes, long pendingBytes, long cacheBytes, long windowBytes) {
 
     /** The default budget on a large heap. */
-    static final long FULL = 336L << 20;
+    public static final long FULL = 336L << 20;
 
     /** The number of followers that the budget assumes: those of a cluster of seven. */
     static final int FOLLOWERS = 6;
 
     /** A larger command is oversized, and the queues count it outside the budget. */
-    static final int MAX_MESSAGE_BYTES = 4 << 20;
+    public static final int MAX_MESSAGE_BYTES = 4 << 20;
 
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
@@ -41,7 +41,7 @@ record MemoryShares(
      * @param batchBytes 0 if it is to be derived
      * @param chunkBytes 0 if it is to be derived
      */
-    record Given(int commandBytes, int batchBytes, int chunkBytes) {
+    public record Given(int commandBytes, int batchBytes, int chunkBytes) {
 
         private long batchIn(long budget) {
             return batchBytes > 0 ? batchBytes : smallPartOf(budget);
@@ -67,7 +67,7 @@ record MemoryShares(
         }
 
         /** The smallest budget that fits the given sizes. */
-        long least() {
+        public long least() {
             long low = 0; // binary search works, because neededIn grows more slowly than the budget
             long high = FULL;
             while (low < high) {
@@ -82,7 +82,7 @@ record MemoryShares(
         }
 
         /** A third of the heap, capped at {@link MemoryShares#FULL}, but never below {@link #least}. */
-        long budgetOfHeap(long heapBytes) {
+        public long budgetOfHeap(long heapBytes) {
             return Math.max(least(), Math.min(FULL, heapBytes / PART_OF_THE_HEAP));
         }
     }
@@ -92,7 +92,7 @@ record MemoryShares(
     }
 
     /** The parts of a budget that is at least the {@linkplain Given#least least}. */
-    static MemoryShares of(long budget, Given given) {
+    public static MemoryShares of(long budget, Given given) {
         long batch = given.batchIn(budget);
         long message = given.messageIn(budget);
         long rest = Math.max(0, budget - given.neededIn(budget));

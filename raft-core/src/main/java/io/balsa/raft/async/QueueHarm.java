@@ -1,4 +1,4 @@
-package io.balsa.raft;
+package io.balsa.raft.async;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * takes at least two seconds, so a burst is a single step. A step must add an eighth, so jitter around a bound is no step. A step may take
  * any time, so even a slight overload is found by the time that the wait has about doubled.
  */
-final class QueueHarm {
+public final class QueueHarm {
 
     private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long MIN_STEP_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -30,7 +30,7 @@ final class QueueHarm {
     private boolean isHarmful;
 
     /** Continues on the clock of another node or client, which may have another origin. */
-    void useClock(LongSupplier next) {
+    public void useClock(LongSupplier next) {
         long shiftNanos = next.getAsLong() - clock.getAsLong();
         lateNanos += shiftNanos;
         stepNanos += shiftNanos;
@@ -38,18 +38,18 @@ final class QueueHarm {
     }
 
     /** A caller has given up on a late command. */
-    void onCallerGaveUp(int openCommands) {
+    public void onCallerGaveUp(int openCommands) {
         onLate(openCommands);
         isHarmful = true;
     }
 
     /** The session has seen a late command. */
-    void onLate(int openCommands) {
+    public void onLate(int openCommands) {
         onLate(openCommands, /* isFull= */ false);
     }
 
     /** The session has refused a command for lack of space, while commands are late. The queue would have grown. */
-    void onFull(int openCommands) {
+    public void onFull(int openCommands) {
         onLate(openCommands, /* isFull= */ true);
     }
 
@@ -82,7 +82,7 @@ final class QueueHarm {
     }
 
     /** Whether the late command that was last reported belongs to a harmful episode. */
-    boolean isHarmful() {
+    public boolean isHarmful() {
         return isHarmful;
     }
 }

@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.request;
+package io.balsa.raft.async;
 
 /**
  * What a remote client says about the commands that it sends.

@@ -1,19 +1,20 @@
-package io.balsa.raft.runtime.request;
+package io.balsa.raft.async;
 
-import io.balsa.raft.cluster.NodeIdentity;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Carries the library's calls through an application's wrapper or proxy of a node or a channel. The wrapper's methods have no parameter
  * for what the library must send or learn, so an instance marks the calling thread, and the node or client behind the wrapper reads and
- * annotates that mark (ADR 154). The requests that a wrapper makes on a marked thread are direct (ADR 66).
+ * annotates that mark (ADR 154). The requests that a wrapper makes on a marked thread are direct (ADR 66), unless only a session has marked it.
  */
 public final class WrappedCalls {
 
-    private static final ThreadLocal<@Nullable WrappedCalls> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<WrappedCalls> CURRENT = ScopedValue.newInstance();
+    private static final ScopedValue<Consumer<SessionQueues>> SESSION = ScopedValue.newInstance();
 
     private final @Nullable Patience patience;
     private @Nullable Object found;
@@ -45,7 +46,7 @@ public final class WrappedCalls {
      *
      * @return empty if the call has not reached one on this thread
      */
-    public static <T> Optional<T> find(Supplier<NodeIdentity> identity, Class<T> type) {
+    public static <T> Optional<T> find(Supplier<?> identity, Class<T> type) {
         WrappedCalls call = new WrappedCalls();
         try {
             var _ = call.run(identity);
@@ -57,13 +58,12 @@ public final class WrappedCalls {
 
     /** Calls a wrapper, and keeps what the node behind it reports. */
     public <T> T run(Supplier<T> call) {
-        WrappedCalls before = CURRENT.get();
-        CURRENT.set(this);
-        try {
-            return call.get();
-        } finally {
-            CURRENT.set(before);
-        }
+        return ScopedValue.where(CURRENT, this).call(call::get);
+    }
+
+    /** Calls a session's channel, and reports the limits of the node or client behind it if the request stays on this thread. */
+    public static <T> T ofSession(Consumer<SessionQueues> onReached, Supplier<T> call) {
+        return ScopedValue.where(SESSION, onReached).call(call::get);
     }
 
     /** Whether the wrapper sent this query to a node, unchanged, and no other. */
@@ -74,27 +74,32 @@ public final class WrappedCalls {
     // --- behind the wrapper ---
 
     public static boolean isDirect() {
-        return CURRENT.get() != null;
+        return CURRENT.isBound();
     }
 
     /** The patience of the remote client for which this thread proposes, if any. */
     public static @Nullable Patience remotePatience() {
-        WrappedCalls call = CURRENT.get();
-        return call == null ? null : call.patience;
+        return CURRENT.isBound() ? CURRENT.get().patience : null;
+    }
+
+    /** Reports the limits of the node or client that has received a session's request. */
+    public static void onSessionRequest(SessionQueues limits) {
+        if (SESSION.isBound()) {
+            SESSION.get().accept(limits);
+        }
     }
 
     /** Reports the door of the node, or the profile of the host, that was asked for its identity. */
     public static void onIdentity(Object door) {
-        WrappedCalls call = CURRENT.get();
-        if (call != null) {
-            call.found = door;
+        if (CURRENT.isBound()) {
+            CURRENT.get().found = door;
         }
     }
 
     /** Reports an encoded query that a node has received. */
     public static void onQuery(byte[] query) {
-        WrappedCalls call = CURRENT.get();
-        if (call != null) {
+        if (CURRENT.isBound()) {
+            WrappedCalls call = CURRENT.get();
             call.lastQuery = query;
             call.queries++;
         }
