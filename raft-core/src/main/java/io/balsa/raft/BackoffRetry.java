@@ -35,6 +35,6 @@ final class BackoffRetry implements SessionRetry {
         if (permanent || left.isNegative() || left.isZero()) {
             return Optional.empty();
         }
-        return Optional.of(timer.apply(left.compareTo(delay) < 0 ? left : delay).thenApply(elapsed -> channel));
+        return Optional.of(timer.apply(left.compareTo(delay) < 0 ? left : delay).thenApply(_ -> channel));
     }
 }

@@ -46,7 +46,7 @@ public final class MembershipPolicy {
      * @throws IllegalArgumentException unless the number is 3, 5, 7 or 9
      */
     public static MembershipPolicy voters(int count) {
-        return new MembershipPolicy(count, Duration.ofMinutes(5), Duration.ofHours(24), member -> true);
+        return new MembershipPolicy(count, Duration.ofMinutes(5), Duration.ofHours(24), _ -> true);
     }
 
     /** The wanted number of voters. */

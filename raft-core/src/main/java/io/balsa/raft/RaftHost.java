@@ -212,8 +212,8 @@ public interface RaftHost extends AutoCloseable {
         private @Nullable HostStorage storage;
         private @Nullable Transport transport;
         private RaftConfig config = RaftConfig.defaults();
-        private IntConsumer deleteData = group -> {};
-        private IntPredicate dedicatedApplyThread = group -> false;
+        private IntConsumer deleteData = _ -> {};
+        private IntPredicate dedicatedApplyThread = _ -> false;
         private int consensusThreads = halfTheProcessors(1, 8);
         private int applyThreads = halfTheProcessors(4, 32);
         private int maxSnapshots = 2;
@@ -356,7 +356,7 @@ public interface RaftHost extends AutoCloseable {
                     TRANSFERS_PER_PEER);
             List<GroupSetup> all = new ArrayList<>(setups);
             if (explicitBootstrap) {
-                all.add((group, replica) -> replica.explicitBootstrap());
+                all.add((_, replica) -> replica.explicitBootstrap());
             }
             HostParts.Replicas replicas = replicas(cluster, id, config, List.copyOf(all), List.copyOf(openHooks));
             return new HostRuntime(

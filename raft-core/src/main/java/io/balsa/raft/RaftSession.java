@@ -280,7 +280,7 @@ public final class RaftSession {
         if (command.phase() == OpenCommand.Phase.QUEUED) {
             long sequence = command.sequence();
             ownWhileWaiting(command);
-            var _ = command.answer().handle((applied, failure) -> commands.withdrawIfCancelled(sequence));
+            var _ = command.answer().handle((_, _) -> commands.withdrawIfCancelled(sequence));
             drainQueue();
         } else {
             send(command);

@@ -156,12 +156,7 @@ final class RaftSettings implements Cloneable {
         range(problems, "maxCommandBytes", maxCommandBytes, 1, 128 * MIB);
         range(problems, "maxBatchBytes", maxBatchBytes, KIB, 4 * MIB);
         range(problems, "maxInflightBytes", maxInflightBytes, Math.max(KIB, maxBatchBytes), Long.MAX_VALUE);
-        range(
-                problems,
-                "maxPendingBytes",
-                maxPendingBytes,
-                Math.max(1, Math.min(KIB, maxCommandBytes)),
-                Long.MAX_VALUE);
+        range(problems, "maxPendingBytes", maxPendingBytes, Math.clamp(maxCommandBytes, 1, KIB), Long.MAX_VALUE);
         range(problems, "maxQueueDelay", maxQueueDelay, Duration.ZERO, MAX_PATIENCE);
         if (applyWindow != null) { // the default is wrong only if the election timeout is
             range(problems, "applyWindow", applyWindow, MIN_WINDOW, MAX_TIMEOUT);

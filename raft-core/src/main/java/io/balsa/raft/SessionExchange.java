@@ -159,7 +159,7 @@ final class SessionExchange {
             asker.onGivenUp(failure, mayBeApplied);
             return;
         }
-        var _ = again.get().whenComplete((next, noMore) -> loader.run(() -> onNext(current, next, failure)));
+        var _ = again.get().whenComplete((next, _) -> loader.run(() -> onNext(current, next, failure)));
     }
 
     private void onNext(SessionChannel current, @Nullable SessionChannel next, Throwable failure) {

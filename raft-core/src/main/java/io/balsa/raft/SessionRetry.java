@@ -75,7 +75,7 @@ public interface SessionRetry {
 
     /** Never retries. */
     static SessionRetry never() {
-        return (channel, attempts, failure) -> Optional.empty();
+        return (_, _, _) -> Optional.empty();
     }
 
     /**
@@ -87,7 +87,7 @@ public interface SessionRetry {
         if (attempts < 1 || attempts > MAX_TIMES) {
             throw new IllegalArgumentException("attempts must be 1 to " + MAX_TIMES + ", not " + attempts);
         }
-        return (channel, made, failure) ->
+        return (channel, made, _) ->
                 made < attempts ? Optional.of(CompletableFuture.completedFuture(channel)) : Optional.empty();
     }
 }

@@ -105,6 +105,6 @@ public interface SnapshotAdmin {
      * @return what was written; or a failure of those two methods
      */
     default CompletableFuture<SnapshotInfo> backup(long index, Path file) {
-        return covering(index).thenCompose(snapshot -> export(file));
+        return covering(index).thenCompose(_ -> export(file));
     }
 }

@@ -26,7 +26,7 @@ public final class SnapshotFiles {
     public interface Linker {
 
         /** Links nothing. */
-        Linker NONE = (name, target) -> false;
+        Linker NONE = (_, _) -> false;
 
         /** Makes {@code target} a link to the named file, or returns false if the file must be copied. */
         boolean link(String name, Path target) throws IOException;

@@ -104,8 +104,8 @@ public final class RaftApplication implements Services, AutoCloseable {
         closed = true;
         List<RuntimeException> failures = closeAll(container);
         if (!failures.isEmpty()) {
-            failures.stream().skip(1).forEach(failures.get(0)::addSuppressed);
-            throw failures.get(0);
+            failures.stream().skip(1).forEach(failures.getFirst()::addSuppressed);
+            throw failures.getFirst();
         }
     }
 
@@ -177,7 +177,7 @@ public final class RaftApplication implements Services, AutoCloseable {
 
         /** Configures the event log. */
         public Builder log(EventLogConfig config) {
-            return provide(EventLogger.class, services -> config.create());
+            return provide(EventLogger.class, _ -> config.create());
         }
 
         /**

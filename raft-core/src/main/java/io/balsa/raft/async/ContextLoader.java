@@ -83,7 +83,7 @@ public final class ContextLoader {
         if (before != next) {
             try {
                 thread.setContextClassLoader(next);
-            } catch (SecurityException e) {
+            } catch (SecurityException _) {
                 // Some of the JDK's threads, such as a Cleaner's, accept no loader. They must still be able to close a
                 // node.
             }

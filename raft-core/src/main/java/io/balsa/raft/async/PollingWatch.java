@@ -32,7 +32,7 @@ public final class PollingWatch {
     public static CompletableFuture<byte[]> start(
             Function<byte[], CompletableFuture<byte[]>> read, byte[] query, byte[] known, Duration maxWait) {
         PollingWatch watch = new PollingWatch(read, query, known, maxWait);
-        var _ = watch.result.handle((answer, failure) -> watch.current.cancel(false));
+        var _ = watch.result.handle((_, _) -> watch.current.cancel(false));
         watch.awaitCurrent();
         return watch.result;
     }

@@ -50,7 +50,7 @@ public final class WrappedCalls {
         WrappedCalls call = new WrappedCalls();
         try {
             var _ = call.run(identity);
-        } catch (RuntimeException e) { // a stub need not implement the method
+        } catch (RuntimeException _) { // a stub need not implement the method
             return Optional.empty();
         }
         return Optional.ofNullable(call.found).filter(type::isInstance).map(type::cast);

@@ -114,7 +114,7 @@ public final class Call {
     /** A call on a state that has this format, and the format's library level. */
     public static Call of(Kind kind, ValueFormat format, int applicationLevel) {
         int entryLevel = kind.followsEntryRules() ? format.libraryLevel() : NO_LEVEL;
-        return new Call(kind, entryLevel, format, applicationLevel, false, 0, null, loss -> {}, Cancellation.NEVER);
+        return new Call(kind, entryLevel, format, applicationLevel, false, 0, null, _ -> {}, Cancellation.NEVER);
     }
 
     /** A command at this library level, with the level's default format and no application level. */

@@ -34,7 +34,7 @@ public final class Cleanup {
     public static boolean attempt(String file, Removal removal) {
         try {
             removal.run();
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             // An operator has already deleted it.
         } catch (IOException e) {
             if (REPORTED.size() >= MAX_REMEMBERED) {

@@ -88,7 +88,7 @@ public record MemoryShares(
     }
 
     private static long smallPartOf(long budget) {
-        return Math.max(KIB, Math.min(MIB, budget / SMALL_PART));
+        return Math.clamp(budget / SMALL_PART, KIB, MIB);
     }
 
     /** The parts of a budget that is at least the {@linkplain Given#least least}. */

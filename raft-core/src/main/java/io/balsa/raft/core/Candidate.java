@@ -6,6 +6,7 @@ import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** The role that requests votes in its own term (section 3.4). */
@@ -75,6 +76,8 @@ final class Candidate extends Campaigner {
 
     @Override
     void onRequestVoteReply(RequestVoteReply reply) {
+        assert reply.term() == core.currentTerm() : "the core drops or adopts any other term";
+
         if (!reply.granted()) {
             wait.onRefusal(reply.from());
             if (wait.isOverdue()) {
@@ -98,6 +101,8 @@ final class Candidate extends Campaigner {
 
     @Override
     void onWon() {
+        assert core.votedFor().equals(Optional.of(core.self())) : "a candidate has voted for itself";
+
         core.candidacy().onElected();
         core.become(new Leader(core, voterStores));
     }

@@ -80,7 +80,7 @@ final class ChunkWindow {
             idleRoundTripNanos = roundTripNanos;
         }
         double factor = (2.0 * idleRoundTripNanos + JITTER_NANOS) / roundTripNanos;
-        long fitting = Math.max(MIN_CHUNK_BYTES, (long) (bytes * Math.max(0.5, Math.min(3, factor))));
+        long fitting = Math.max(MIN_CHUNK_BYTES, (long) (bytes * Math.clamp(factor, 0.5, 3)));
         chunkBytes = factor >= 1 ? Math.max(chunkBytes, fitting) : Math.min(chunkBytes, fitting);
     }
 

@@ -18,6 +18,8 @@ final class Commitment {
      * @return whether the commit index advanced
      */
     boolean advance(Replicator replicator) {
+        assert log.last().term() == core.currentTerm() : "a leader's log ends in its own term";
+
         if (log.commitIndex() == log.lastIndex()) {
             return false;
         }

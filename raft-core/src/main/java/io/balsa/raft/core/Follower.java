@@ -116,7 +116,7 @@ final class Follower extends Role {
     /**
      * Skips the election timeout when the leader's process is reported dead. One server's evidence may be wrong, so
      * this server only sends and grants pre-votes: a majority must reach the same conclusion independently. If the
-     * leader may hold a lease, this server still waits for the lease to expire (ADR 33).
+     * leader may hold a lease, this server still waits for it to expire: a leader that is only cut off goes on reading by it (ADR 33).
      */
     @Override
     void onPeerGone(NodeId peer) {
@@ -137,7 +137,7 @@ final class Follower extends Role {
     /** AppendEntries RPC, receiver implementation (figure 3.1, section 3.5). */
     @Override
     void onAppendEntries(AppendEntries request) {
-        assert request.term() == core.currentTerm() : "the core must adopt the request's term first";
+        assert request.term() == core.currentTerm() : "the core drops or adopts any other term";
         follow(request.from());
 
         if (log.isFromDeposedLeader(request)) {
@@ -208,6 +208,8 @@ final class Follower extends Role {
     }
 
     private void accept(NodeId leader, long matchIndex) {
+        assert matchIndex <= log.lastIndex() : "only an entry of the log can be acknowledged";
+
         core.send(new AppendEntriesAccepted(core.currentTerm(), core.self(), leader, matchIndex, core.storeId()));
     }
 
@@ -223,7 +225,10 @@ final class Follower extends Role {
                 core.currentTerm(), core.self(), request.from(), previous.index(), hint, log.isUnderRepair()));
     }
 
-    /** Begins a repair if the log lacks the leader's entry at an index that this server has acknowledged (ADR 133). */
+    /**
+     * Begins a repair if the log lacks the leader's entry at an index that this server has acknowledged (ADR 133). The leader may have
+     * counted that copy to commit. A vote by the shorter log could then elect a server that lacks a committed entry.
+     */
     private void onMissing(long index) {
         if (index <= acknowledgedIndex) {
             log.beginRepair(new LogPosition(acknowledgedIndex, core.currentTerm()));
@@ -251,6 +256,8 @@ final class Follower extends Role {
      */
     @Override
     void onHeartbeat(Heartbeat request) {
+        assert request.term() == core.currentTerm() : "the core drops or adopts any other term";
+
         follow(request.from());
         long matchingIndex = log.last().term() == core.currentTerm() ? log.lastIndex() : verifiedIndex;
         log.commitTo(Math.min(request.leaderCommit(), matchingIndex));
@@ -299,6 +306,8 @@ final class Follower extends Role {
      */
     @Override
     void onInstallSnapshot(InstallSnapshot request) {
+        assert request.term() == core.currentTerm() : "the core drops or adopts any other term";
+
         follow(request.from());
         SnapshotInfo snapshot = request.snapshot();
         log.compareWithCommitted(snapshot.last());
@@ -344,6 +353,8 @@ final class Follower extends Role {
     /** "TimeoutNow … causes the target to start an election immediately" (section 3.10), without a pre-vote. */
     @Override
     void onTimeoutNow(TimeoutNow request) {
+        assert request.term() == core.currentTerm() : "the core drops or adopts any other term";
+
         if (request.from().equals(leader) && core.candidacy().mayAcceptTransfer()) {
             core.becomeCandidate(RequestVote.Cause.TRANSFER);
         }
@@ -386,6 +397,8 @@ final class Follower extends Role {
 
     @Override
     void onReadReply(ReadReply reply) {
+        assert reply.term() == core.currentTerm() : "the core drops or adopts any other term";
+
         if (reply.from().equals(leader)) {
             readIndex = Math.max(readIndex, reply.index());
             commitToReadIndex();

@@ -18,7 +18,7 @@ final class Lists {
      */
     static <T> List<T> with(List<T> list, T element) {
         if (list.size() < 2) {
-            return list.isEmpty() ? List.of(element) : List.of(list.get(0), element);
+            return list.isEmpty() ? List.of(element) : List.of(list.getFirst(), element);
         }
         List<T> growing = list instanceof ArrayList ? list : new ArrayList<>(list);
         growing.add(element);

@@ -98,7 +98,7 @@ final class MembershipChanger {
         try {
             targetOf(input);
             return true;
-        } catch (ChangedMembership.Refused e) {
+        } catch (ChangedMembership.Refused _) {
             return false;
         }
     }
@@ -239,7 +239,7 @@ final class MembershipChanger {
             PendingChange oldest = waiting.stream()
                     .filter(earlier -> earlier.isRepeatedBy(accepted.input.change()))
                     .findFirst()
-                    .orElse(waiting.get(0));
+                    .orElse(waiting.getFirst());
             waiting.remove(oldest);
             core.emit(new Notice.ChangeUnknown(oldest.input.request()));
         }
@@ -254,7 +254,7 @@ final class MembershipChanger {
         Membership target;
         try {
             target = change.target(log);
-        } catch (ChangedMembership.Refused e) {
+        } catch (ChangedMembership.Refused _) {
             refuse(change, ChangeRefusal.SUPERSEDED);
             return true;
         }
@@ -427,7 +427,7 @@ final class MembershipChanger {
         if (waiting.isEmpty() || !canAppend()) {
             return deadlineNanos;
         }
-        long oldestNanos = waiting.get(0).deadlineNanos;
+        long oldestNanos = waiting.getFirst().deadlineNanos;
         return oldestNanos - deadlineNanos < 0 ? oldestNanos : deadlineNanos;
     }
 

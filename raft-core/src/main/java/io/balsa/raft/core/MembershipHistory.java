@@ -32,11 +32,11 @@ final class MembershipHistory {
                 .map(MembershipHistory::membershipOf)
                 .orElse(new IndexedMembership(0, stored.initialMembership())));
         for (LogEntry entry : stored.memberships()) {
-            if (entry.index() > memberships.get(0).index) {
+            if (entry.index() > memberships.getFirst().index) {
                 memberships.add(new IndexedMembership(entry.index(), Membership.decode(entry.data())));
             }
         }
-        rememberFormer(stored.initialMembership(), memberships.get(0).membership);
+        rememberFormer(stored.initialMembership(), memberships.getFirst().membership);
         copyLatest();
     }
 
@@ -53,8 +53,8 @@ final class MembershipHistory {
     }
 
     private void copyLatest() {
-        latest = memberships.get(memberships.size() - 1).membership;
-        latestIndex = memberships.get(memberships.size() - 1).index;
+        latest = memberships.getLast().membership;
+        latestIndex = memberships.getLast().index;
     }
 
     /** The latest membership at or below this index. */
@@ -86,7 +86,7 @@ final class MembershipHistory {
 
     void truncateFrom(long index) {
         while (memberships.size() > 1 && latestIndex() >= index) {
-            memberships.remove(memberships.size() - 1);
+            memberships.removeLast();
             copyLatest();
         }
     }

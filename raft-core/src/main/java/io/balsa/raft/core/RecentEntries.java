@@ -36,7 +36,7 @@ final class RecentEntries {
     }
 
     void append(EntryRun run) {
-        assert isEmpty() || runs.get(runs.size() - 1).lastIndex() + 1 == run.firstIndex() : "a gap before " + run;
+        assert isEmpty() || runs.getLast().lastIndex() + 1 == run.firstIndex() : "a gap before " + run;
         runs.add(run);
         bytes += countedBytes(run);
         if (run.sizeBytes() > oversizedBytes) {
@@ -59,8 +59,8 @@ final class RecentEntries {
             newestOversizedIndex = earlierOversizedIndex < index ? earlierOversizedIndex : index - 1;
             earlierOversizedIndex = 0;
         }
-        while (!isEmpty() && runs.get(runs.size() - 1).lastIndex() >= index) {
-            EntryRun last = runs.remove(runs.size() - 1);
+        while (!isEmpty() && runs.getLast().lastIndex() >= index) {
+            EntryRun last = runs.removeLast();
             bytes -= countedBytes(last);
             if (last.firstIndex() < index) {
                 append(last.slice(last.firstIndex(), index - 1));
@@ -107,7 +107,7 @@ final class RecentEntries {
     boolean isCached(long index) {
         return !isEmpty()
                 && index >= runs.get(head).firstIndex()
-                && index <= runs.get(runs.size() - 1).lastIndex();
+                && index <= runs.getLast().lastIndex();
     }
 
     /**
@@ -116,7 +116,7 @@ final class RecentEntries {
      */
     List<EntryRun> cachedRuns(long index, long toIndex, long maxBytes) {
         assert isCached(index) : index + " is not cached";
-        EntryRun newest = runs.get(runs.size() - 1);
+        EntryRun newest = runs.getLast();
         if (newest.firstIndex() == index && newest.lastIndex() <= toIndex) {
             return List.of(newest);
         }

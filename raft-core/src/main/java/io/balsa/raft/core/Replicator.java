@@ -211,7 +211,7 @@ final class Replicator {
             return;
         }
         long next = follower.nextIndex();
-        boolean needed = input.runs().get(0).firstIndex() == next && next > log.baseIndex();
+        boolean needed = input.runs().getFirst().firstIndex() == next && next > log.baseIndex();
         for (EntryRun run : input.runs()) {
             needed = needed && log.contains(run.lastPosition());
         }

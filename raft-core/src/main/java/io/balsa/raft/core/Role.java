@@ -166,6 +166,8 @@ abstract sealed class Role permits Follower, Campaigner, Leader {
 
     /** Handles a message that has passed the term rules of {@link RaftCore}. The most frequent kinds come first. */
     final void onMessage(Message message) {
+        assert message.to().equals(core.self()) && !message.from().equals(core.self()) : "misdelivered: " + message;
+
         switch (message) {
             case AppendEntries request -> onAppendEntries(request);
             case AppendEntriesAccepted reply -> onAppendEntriesAccepted(reply);
@@ -233,6 +235,8 @@ abstract sealed class Role permits Follower, Campaigner, Leader {
      * (figure 3.1). Candidates and leaders have voted for themselves.
      */
     void onRequestVote(RequestVote request) {
+        assert request.term() == core.currentTerm() : "the core drops or adopts any other term";
+
         boolean voteAvailable = core.votedFor().map(request.from()::equals).orElse(true);
         boolean protectsLeader = core.candidacy().isBoundByLease() && !request.isRequested();
         boolean granted = voteAvailable

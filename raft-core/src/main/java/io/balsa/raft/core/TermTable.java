@@ -33,7 +33,7 @@ final class TermTable {
     }
 
     private void copyEnds() {
-        LogPosition lastStart = starts.isEmpty() ? base : starts.get(starts.size() - 1);
+        LogPosition lastStart = starts.isEmpty() ? base : starts.getLast();
         baseIndex = base.index();
         lastTerm = lastStart.term();
         lastTermFirstIndex = lastStart.index();
@@ -97,8 +97,8 @@ final class TermTable {
     /** Drops the entry at {@code index} and all after it. */
     void truncateFrom(long index) {
         assert index > base.index() && index <= lastIndex : index + " is not within " + base + " to " + lastIndex;
-        while (!starts.isEmpty() && starts.get(starts.size() - 1).index() >= index) {
-            starts.remove(starts.size() - 1);
+        while (!starts.isEmpty() && starts.getLast().index() >= index) {
+            starts.removeLast();
         }
         lastIndex = index - 1;
         copyEnds();
@@ -113,7 +113,7 @@ final class TermTable {
         } else {
             int row = rowOf(index + 1);
             starts.subList(0, row).clear();
-            LogPosition first = starts.get(0);
+            LogPosition first = starts.getFirst();
             starts.set(0, new LogPosition(Math.max(first.index(), index + 1), first.term()));
         }
         copyEnds();

@@ -38,7 +38,7 @@ final class AsyncLogger implements EventLogger, RetryingLogger {
         }
         try {
             queue.put(event);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // the caller was interrupted, so the event is dropped
         }
     }

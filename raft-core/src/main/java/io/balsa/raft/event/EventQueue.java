@@ -196,7 +196,7 @@ final class EventQueue {
         }
         try {
             thread.join(Math.max(1, patience.toMillis()));
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

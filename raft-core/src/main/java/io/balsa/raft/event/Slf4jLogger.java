@@ -37,7 +37,7 @@ final class Slf4jLogger implements EventLogger {
             try {
                 logWithPairs(event, message);
                 return;
-            } catch (NoSuchMethodError | NoClassDefFoundError e) {
+            } catch (NoSuchMethodError | NoClassDefFoundError _) {
                 fluentApi = false; // the application runs SLF4J 1.7
             }
         }

@@ -160,7 +160,7 @@ public final class HistoryRules {
             LogPosition compared =
                     append.previous().index() > 0 || append.runs().isEmpty()
                             ? append.previous()
-                            : new LogPosition(1, append.runs().get(0).term());
+                            : new LogPosition(1, append.runs().getFirst().term());
             if (compared.index() > 0 && server.hasEntry(compared)) {
                 return true;
             }

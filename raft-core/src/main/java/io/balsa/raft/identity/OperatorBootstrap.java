@@ -92,13 +92,13 @@ public final class OperatorBootstrap {
         }
         boolean isEmpty = server.lastIndex() == 0;
         Optional<Refusal<Reason>> lasting = existingCluster(replies)
-                .filter(any -> isLast || server.leader().isEmpty())
+                .filter(_ -> isLast || server.leader().isEmpty())
                 .or(() -> Refusal.when(isEmpty && byMemberList(replies).size() > 1, Reason.LISTS_DIFFER));
         if (lasting.isPresent() || !isLast) {
             return lasting;
         }
         return Refusal.ifAny(silent(replies), Reason.MEMBERS_SILENT)
-                .filter(any -> isEmpty)
+                .filter(_ -> isEmpty)
                 .or(() -> Refusal.ifAny(withFirstEntry(replies), Reason.MEMBERS_HAVE_FIRST_ENTRY))
                 .or(() -> Refusal.when(true, Reason.TIMED_OUT));
     }
@@ -110,13 +110,13 @@ public final class OperatorBootstrap {
     }
 
     private static List<NodeId> withFirstEntry(SortedMap<NodeId, ? extends PeerFacts> replies) {
-        return matching(replies, (id, member) -> member.history().exists());
+        return matching(replies, (_, member) -> member.history().exists());
     }
 
     private Optional<Refusal<Reason>> existingCluster(SortedMap<NodeId, ? extends PeerFacts> replies) {
         List<NodeId> informed =
                 matching(replies, (id, member) -> evidenceOf(id, member) != 0 && evidenceOf(id, member) != despite);
-        return Refusal.ifAny(matching(replies, (id, member) -> member.established()), Reason.MEMBERS_HAVE_DATA)
+        return Refusal.ifAny(matching(replies, (_, member) -> member.established()), Reason.MEMBERS_HAVE_DATA)
                 .or(() -> Refusal.ifAny(informed, Reason.MEMBERS_HAVE_EVIDENCE));
     }
 
@@ -147,7 +147,7 @@ public final class OperatorBootstrap {
                         .filter(member::agreesWith)
                         .findFirst()
                         .orElse(member);
-                nodes.computeIfAbsent(known, list -> new ArrayList<>()).add(id);
+                nodes.computeIfAbsent(known, _ -> new ArrayList<>()).add(id);
             }
         });
         return nodes.values().stream()

@@ -139,6 +139,6 @@ public final class DatabaseImport {
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("the import of " + source + " was interrupted");
         }
-        progress.report(stage, Math.max(0, Math.min(100, percent)));
+        progress.report(stage, Math.clamp(percent, 0, 100));
     }
 }

@@ -33,6 +33,6 @@ public record AppendEntries(
 
     /** The index of the last entry, or the previous index if the request is empty. */
     public long lastIndex() {
-        return runs.isEmpty() ? previous.index() : runs.get(runs.size() - 1).lastIndex();
+        return runs.isEmpty() ? previous.index() : runs.getLast().lastIndex();
     }
 }

@@ -173,7 +173,7 @@ public final class MessageCodec {
             in.position(in.position() + length);
         }
         return new AppendEntries(
-                term, from, to, previous, runs.size() == 1 ? List.of(runs.get(0)) : runs, leaderCommit);
+                term, from, to, previous, runs.size() == 1 ? List.of(runs.getFirst()) : runs, leaderCommit);
     }
 
     static SnapshotInfo snapshot(ByteBuffer in) {
@@ -332,7 +332,7 @@ public final class MessageCodec {
             ByteBuffer out = header(APPEND_ENTRIES, request, POSITION_BYTES + Long.BYTES);
             put(out, request.previous()).putLong(request.leaderCommit()).flip();
             if (request.runs().size() == 1) {
-                parts = List.of(out, request.runs().get(0).encoded());
+                parts = List.of(out, request.runs().getFirst().encoded());
                 return;
             }
             List<ByteBuffer> all = new ArrayList<>(1 + request.runs().size());

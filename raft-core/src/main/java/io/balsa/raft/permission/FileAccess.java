@@ -30,7 +30,7 @@ public enum FileAccess {
             return isPosix(file) && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)
                     ? BY_UMASK
                     : PRIVATE;
-        } catch (IOException missing) {
+        } catch (IOException _) {
             return PRIVATE;
         }
     }

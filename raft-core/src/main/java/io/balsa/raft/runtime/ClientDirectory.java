@@ -138,7 +138,7 @@ public final class ClientDirectory implements ClientAddresses {
             ReleasedEncodings.decodeLookup(payload.duplicate()).ifPresent(lookup -> onLookup(from, lookup));
             ReleasedEncodings.decodeAnnouncement(payload).ifPresent(announcement -> learn(from, announcement));
             return true;
-        } catch (MalformedMessageException e) {
+        } catch (MalformedMessageException _) {
             return false; // the next receiver reports the malformed frame
         }
     }

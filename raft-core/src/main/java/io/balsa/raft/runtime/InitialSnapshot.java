@@ -75,8 +75,8 @@ public final class InitialSnapshot {
         History history = History.of(new SecureRandom().nextLong() | 1); // never 0, which means no history
         GroupState group = new GroupState(levels, history, /* confirmed= */ true, Collections.emptySortedMap());
         ReplicatedState state = new ReplicatedState(
-                new Application(command -> new byte[0]), // never called: the only entry is a no-op
-                new ResultHashes(/* interval= */ 1, new Quarantine(/* firstLife= */ 0), checkpoint -> {}),
+                new Application(_ -> new byte[0]), // never called: the only entry is a no-op
+                new ResultHashes(/* interval= */ 1, new Quarantine(/* firstLife= */ 0), _ -> {}),
                 new SupportedLevels(levels.library(), /* minApplication= */ 1, levels.application()),
                 SessionLimits.STANDARD);
         var _ = state.apply(EntryRun.of(new LogEntry(FIRST, EntryKind.NO_OP, group.encode())), FIRST.index());

@@ -138,9 +138,9 @@ final class LeadershipNotifier implements Probe {
         }
         try {
             whenDelivered().get(nanos, TimeUnit.NANOSECONDS);
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException | TimeoutException _) {
             NodeLog.LOG.warn("node={} is closing before a listener has returned", self.value());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -172,7 +172,7 @@ final class LeadershipNotifier implements Probe {
             }
             try {
                 executor.execute(this::deliver);
-            } catch (Throwable e) { // the executor is closed or broken; the loss must still be reported
+            } catch (Throwable _) { // the executor is closed or broken; the loss must still be reported
                 deliver();
             }
         }

@@ -96,7 +96,7 @@ record NodeMembership(
     @Override
     public CompletableFuture<Membership> change(MembershipChange change) {
         check(change);
-        return changes.apply(AdminRequest.Change.once(membership -> change));
+        return changes.apply(AdminRequest.Change.once(_ -> change));
     }
 
     @Override

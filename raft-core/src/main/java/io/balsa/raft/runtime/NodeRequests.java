@@ -81,9 +81,7 @@ record NodeRequests(
         Objects.requireNonNull(policy, "policy");
         Objects.requireNonNull(query, "query");
         return submitRead(
-                policy,
-                minIndex,
-                (index, isAbandoned) -> lifecycle.application().read(query, isAbandoned));
+                policy, minIndex, (_, isAbandoned) -> lifecycle.application().read(query, isAbandoned));
     }
 
     CompletableFuture<byte[]> query(ReadPolicy policy, long minIndex, byte[] query) {

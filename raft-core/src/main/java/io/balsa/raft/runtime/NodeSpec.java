@@ -122,7 +122,7 @@ public final class NodeSpec {
         if (selfManaged.isPresent()) {
             problems.add("witness and selfManaged exclude each other: the membership policy treats all voters alike");
         }
-        if (voters.size() == 1 && voters.get(0).id().equals(id)) {
+        if (voters.size() == 1 && voters.getFirst().id().equals(id)) {
             problems.add("a witness cannot be the only voter, because it has no state");
         }
         return new NoApplication();
@@ -161,7 +161,7 @@ public final class NodeSpec {
         initial.members().forEach((member, details) -> (initial.isVoter(member) ? voters : learners).add(details));
         joins = id != null && !initial.contains(id);
         explicitBootstrap = Objects.requireNonNullElse(explicitBootstrap, false);
-        return build(self -> seams);
+        return build(_ -> seams);
     }
 
     /** For a hosted replica that could not be built: the application does not get this builder back. */

@@ -103,7 +103,7 @@ record ReplicaReads(
         Optional<ReadSlots.Slot<T>> slot = readSlots.tryAcquire(Completion.ON_EXECUTOR);
         slot.ifPresent(future -> apply.reads()
                 .readExactly(new PendingRead<>(
-                        due -> query.apply(apply.appliedIndex()), future, future::release, index, false)));
+                        _ -> query.apply(apply.appliedIndex()), future, future::release, index, false)));
         return slot.map(future -> future);
     }
 }

@@ -37,7 +37,7 @@ final class SnapshotCall {
             }
             retryWhenIdle(failure, () -> cover(index, awaitApplied));
         };
-        Consumer<Long> onApplied = applied -> {
+        Consumer<Long> onApplied = _ -> {
             if (!completeWithLatest(index)) {
                 after(snapshots.take(Optional.empty()), result::complete, onFailure);
             }
@@ -55,7 +55,7 @@ final class SnapshotCall {
      * file.
      */
     CompletableFuture<SnapshotInfo> backup(CompletableFuture<SnapshotInfo> covering, Path file) {
-        after(covering, stored -> export(file), failure -> {
+        after(covering, _ -> export(file), failure -> {
             if (isRefusal(failure, ChangeRefusal.SNAPSHOT_FAILED)) {
                 capture(file);
             } else {
@@ -85,7 +85,7 @@ final class SnapshotCall {
      */
     private void retryWhenIdle(Throwable failure, Runnable step) {
         if (isRefusal(failure, ChangeRefusal.SNAPSHOT_IN_PROGRESS)) {
-            after(snapshots.awaitIdle(), idle -> step.run(), result::completeExceptionally);
+            after(snapshots.awaitIdle(), _ -> step.run(), result::completeExceptionally);
         } else {
             result.completeExceptionally(failure);
         }
@@ -96,7 +96,7 @@ final class SnapshotCall {
     }
 
     private <T> void after(CompletableFuture<T> step, Consumer<T> onSuccess, Consumer<Throwable> onFailure) {
-        var unusedCancellation = result.whenComplete((snapshot, failure) -> step.cancel(false));
+        var unusedCancellation = result.whenComplete((_, _) -> step.cancel(false));
         var _ = step.whenComplete((value, failure) -> {
             if (failure == null) {
                 onSuccess.accept(value);

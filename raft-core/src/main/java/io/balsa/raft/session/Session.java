@@ -106,7 +106,7 @@ final class Session {
 
     /** Forgets all results. No command up to the highest of their numbers can run afterwards, so none runs twice. */
     void forgetResults() {
-        acknowledge(kept.get(kept.size() - 1).getKey());
+        acknowledge(kept.getLast().getKey());
     }
 
     /** Drops the bytes of all results, and remembers that their commands were applied. */

@@ -74,7 +74,7 @@ public final class FileManifest {
             throws IOException {
         List<Entry> entries = new ArrayList<>();
         for (SnapshotFile file : files) {
-            entries.add(file.scan(block -> progress.step()));
+            entries.add(file.scan(_ -> progress.step()));
         }
         out.accept(of(entries).encode());
         for (int i = 0; i < files.size(); i++) {

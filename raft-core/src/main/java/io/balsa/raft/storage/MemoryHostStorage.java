@@ -51,7 +51,7 @@ public final class MemoryHostStorage implements HostStorage {
 
     @Override
     public synchronized MemoryStorage group(int group) {
-        return stores.computeIfAbsent(group, id -> new MemoryStorage());
+        return stores.computeIfAbsent(group, _ -> new MemoryStorage());
     }
 
     @Override

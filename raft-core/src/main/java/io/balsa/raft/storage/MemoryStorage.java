@@ -104,7 +104,7 @@ public final class MemoryStorage implements Storage {
         List<LogEntry> logged = written.memberships();
         Membership membership = logged.isEmpty()
                 ? newest.membership()
-                : Membership.decode(logged.get(logged.size() - 1).data());
+                : Membership.decode(logged.getLast().data());
         if (!membership.voters().stream().allMatch(self.node()::equals)) {
             repairTarget = lastAcknowledged();
             written = new MemoryLog();

@@ -86,7 +86,7 @@ public final class ReadSet {
 
     private void keepFirst(int count) {
         while (entries.size() > count) {
-            entries.remove(entries.size() - 1).remove();
+            entries.removeLast().remove();
         }
     }
 }

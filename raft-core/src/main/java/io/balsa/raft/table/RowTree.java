@@ -241,7 +241,7 @@ public final class RowTree<K extends Comparable<? super K>, V> {
 
     /** The values whose keys are at least {@code first}, in the order of the keys. */
     public Iterable<V> from(K first) {
-        return rows(first, (key, value) -> value);
+        return rows(first, (_, value) -> value);
     }
 
     /**

@@ -49,7 +49,7 @@ public final class WatchedRanges<K extends Comparable<? super K>> {
         void remove() {
             try {
                 root = isInTree() ? without(root, this) : root;
-            } catch (Throwable faultyKey) {
+            } catch (Throwable _) {
                 drop();
             }
         }
@@ -78,7 +78,7 @@ public final class WatchedRanges<K extends Comparable<? super K>> {
         Entry entry = new Entry(range, wake);
         try {
             root = with(root, entry);
-        } catch (Throwable faultyKey) {
+        } catch (Throwable _) {
             drop();
         }
         return entry;
@@ -95,7 +95,7 @@ public final class WatchedRanges<K extends Comparable<? super K>> {
             return own.isInTree()
                     && compare(own.range.low(), range.low(), -1) == 0
                     && compare(own.range.high(), range.high(), 1) == 0;
-        } catch (Throwable faultyKey) {
+        } catch (Throwable _) {
             return false;
         }
     }
@@ -103,7 +103,7 @@ public final class WatchedRanges<K extends Comparable<? super K>> {
     private void wakeReaders(@Nullable K key) {
         try {
             root = withoutReaders(root, key);
-        } catch (Throwable faultyKey) {
+        } catch (Throwable _) {
             drop();
         }
     }

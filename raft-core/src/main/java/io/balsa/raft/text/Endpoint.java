@@ -94,7 +94,7 @@ public record Endpoint(Scheme scheme, String host, int port) {
     public static Optional<Endpoint> tryParse(String text) {
         try {
             return Optional.of(parse(text));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }
@@ -175,7 +175,7 @@ public record Endpoint(Scheme scheme, String host, int port) {
             return DOTTED_QUAD.matcher(host).matches()
                     ? LEADING_ZEROS.matcher(host).replaceAll("")
                     : IDN.toASCII(host).toLowerCase(Locale.ROOT);
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return host; // no transport can dial it
         }
     }
@@ -223,7 +223,7 @@ public record Endpoint(Scheme scheme, String host, int port) {
     private static boolean isUriAuthority(String authority) {
         try {
             return new URI("http://" + authority).getHost() != null;
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             return false;
         }
     }

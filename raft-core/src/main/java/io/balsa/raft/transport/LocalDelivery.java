@@ -84,7 +84,7 @@ final class LocalDelivery {
                     TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
                 }
                 break;
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 interrupted = true; // keep waiting: the deadline bounds the wait
             }
         }
@@ -143,7 +143,7 @@ final class LocalDelivery {
                     return Optional.of(first);
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             // Ignore an interrupt from a receiver: only end() stops this thread.
         } finally {
             lock.unlock();

@@ -22,7 +22,7 @@ record FollowFailures(ServiceChannel channel, Class<?> consumer) implements Cons
             if (health.has(RaftHealth.Kind.CONTRADICTED) || health.has(RaftHealth.Kind.STUCK)) {
                 warn(failure);
             } else {
-                var _ = local.node().terminated().whenComplete((closed, cause) -> {
+                var _ = local.node().terminated().whenComplete((_, cause) -> {
                     if (cause != null) { // without its stack, which the node has logged, and which each follow would
                         // repeat
                         log().warn(ENDED, consumer.getName(), cause.toString());

@@ -45,7 +45,7 @@ final class InPlaceCheck<S> {
         byte[] before;
         try {
             before = codec.encode(value).clone(); // a codec may return the state's own array
-        } catch (RuntimeException reportedBySnapshots) {
+        } catch (RuntimeException _) {
             return;
         }
         budgetBytes -= before.length;
@@ -78,7 +78,7 @@ final class InPlaceCheck<S> {
                     && Arrays.equals(
                             form.get(),
                             codec.canonicalForm(codec.decode(before)).orElse(null));
-        } catch (RuntimeException noLongerEncodable) {
+        } catch (RuntimeException _) {
             return false;
         }
     }

@@ -29,7 +29,7 @@ final class KeyHashes<K> {
         try {
             byte[] encoded = encoder.apply(key);
             return WriteHash.of(table, encoded, encoded.length);
-        } catch (RuntimeException reportedBySnapshots) {
+        } catch (RuntimeException _) {
             return table; // the comparison must not change a command's outcome
         }
     }

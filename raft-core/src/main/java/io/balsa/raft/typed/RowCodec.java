@@ -47,7 +47,7 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
         try {
             requireComparable(key);
             return true;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }
@@ -148,7 +148,7 @@ record RowCodec<K extends Comparable<? super K>, V>(String table, Codec<K> keys,
     K copyIfPossible(K key) {
         try {
             return copy(key);
-        } catch (RuntimeException reportedByCheck) {
+        } catch (RuntimeException _) {
             return key;
         }
     }

@@ -107,7 +107,7 @@ public final class LibraryVersions {
                 properties.load(in);
                 return properties.getProperty("version");
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             return null; // no metadata, or a loader whose URLs cannot address it
         }
     }

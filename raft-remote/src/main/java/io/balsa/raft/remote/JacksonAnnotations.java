@@ -11,7 +11,7 @@ final class JacksonAnnotations {
     static void reportIfTooOld() {
         try {
             Class.forName("com.fasterxml.jackson.annotation.JsonSerializeAs");
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             LoggerFactory.getLogger(JacksonAnnotations.class)
                     .error("The admin API and HTTP error messages will fail: Jackson 3 needs"
                             + " com.fasterxml.jackson.core:jackson-annotations 2.21 or later, but the application pins"

@@ -125,11 +125,11 @@ public final class RaftClient implements AutoCloseable {
                     failure == null ? () -> result.complete(value) : () -> result.completeExceptionally(failure);
             try {
                 callbackExecutor.get().execute(completion);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException _) {
                 completion.run();
             }
         });
-        var unusedToo = result.handle((value, failure) -> request.cancel(false));
+        var unusedToo = result.handle((_, _) -> request.cancel(false));
         return result;
     }
 
@@ -279,7 +279,7 @@ public final class RaftClient implements AutoCloseable {
 
         private Predicate<URI> permittedAddresses() {
             return token.isEmpty() || plaintext
-                    ? uri -> true
+                    ? _ -> true
                     : uri -> uri.getScheme().equals("https")
                             || LOOPBACK.matcher(uri.getHost()).matches();
         }

@@ -367,7 +367,7 @@ public final class RaftEndpoint implements AutoCloseable {
                             method,
                             "/admin/*",
                             Set.of(Right.values()),
-                            request -> Response.error(404, "the admin API is not enabled on this endpoint")));
+                            _ -> Response.error(404, "the admin API is not enabled on this endpoint")));
                 }
             }
             return routes;

@@ -34,7 +34,7 @@ final class Candidacy implements Consumer<Registration.Attempt> {
         if (!returned.isDone()) {
             attempt.inactive(LISTENER_IS_BUSY);
         }
-        attempt.await(returned.copy(), none -> attempt.withLease(leases.get(), lease -> stand(attempt, lease)));
+        attempt.await(returned.copy(), _ -> attempt.withLease(leases.get(), lease -> stand(attempt, lease)));
     }
 
     private void stand(Registration.Attempt attempt, Lease lease) {
@@ -52,7 +52,7 @@ final class Candidacy implements Consumer<Registration.Attempt> {
             }
             call.complete(null);
             // If the hold has ended because its lease was lost, the next request fails the attempt.
-            attempt.await(hold.ended().copy(), none -> attempt.after(PAUSE_NANOS, () -> stand(attempt, lease)));
+            attempt.await(hold.ended().copy(), _ -> attempt.after(PAUSE_NANOS, () -> stand(attempt, lease)));
         });
     }
 }

@@ -44,7 +44,7 @@ final class ClientHealth {
     /** Reports a lease that the application took itself, from its loss until the application takes another. */
     synchronized void track(Lease lease) {
         unreplacedLeases = Math.max(0, unreplacedLeases - 1);
-        Futures.whenDone(lease.ended(), (none, never) -> onEnded(lease));
+        Futures.whenDone(lease.ended(), (_, _) -> onEnded(lease));
     }
 
     private synchronized void onEnded(Lease lease) {

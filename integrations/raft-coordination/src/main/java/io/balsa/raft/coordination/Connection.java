@@ -145,7 +145,7 @@ final class Connection {
             boolean isLarge = failure == null && answer.length > MAX_INLINE_BYTES;
             window.onAnswer(isLarge || failure != null);
             Executor executor = isLarge ? environment.callbacks() : Runnable::run;
-            executor.execute(() -> complete(moved, answer, failure, late -> {}));
+            executor.execute(() -> complete(moved, answer, failure, _ -> {}));
         });
         return decoded;
     }
@@ -187,9 +187,9 @@ final class Connection {
                                 result,
                                 polled,
                                 unread != null || Arrays.equals(polled, known) ? refused : null,
-                                late -> {}));
+                                _ -> {}));
             } else {
-                complete(result, answer, failure, late -> {});
+                complete(result, answer, failure, _ -> {});
             }
         });
         return result;
@@ -211,7 +211,7 @@ final class Connection {
     <T> CompletableFuture<T> callWrite(Supplier<CompletableFuture<T>> request) {
         return call(
                 request,
-                value -> {},
+                _ -> {},
                 () -> new OutcomeUnknownException("the coordinator was closed before the reply arrived"),
                 this::dispatch);
     }
@@ -246,7 +246,7 @@ final class Connection {
             return Futures.map(internal, value -> value);
         }
         CompletableFuture<T> copy = new CompletableFuture<>();
-        Futures.whenDone(internal, (value, failure) -> dispatch(() -> complete(copy, value, failure, none -> {})));
+        Futures.whenDone(internal, (value, failure) -> dispatch(() -> complete(copy, value, failure, _ -> {})));
         return copy;
     }
 
@@ -262,7 +262,7 @@ final class Connection {
     void dispatch(Runnable callback) {
         try {
             callbacks.execute(callback);
-        } catch (RuntimeException e) { // a lost callback could be the news of a lost lock
+        } catch (RuntimeException _) { // a lost callback could be the news of a lost lock
             environment.callbacks().execute(callback);
         }
     }

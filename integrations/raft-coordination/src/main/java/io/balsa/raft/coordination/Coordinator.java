@@ -393,7 +393,7 @@ public final class Coordinator implements AutoCloseable {
     public void close() {
         List<CompletableFuture<Void>> revocations = beginClose();
         CompletableFuture.allOf(revocations.toArray(CompletableFuture<?>[]::new))
-                .exceptionally(failure -> null)
+                .exceptionally(_ -> null)
                 .completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS)
                 .join();
         revocations.forEach(revocation -> revocation.completeExceptionally(Connection.closedFailure()));
@@ -405,7 +405,7 @@ public final class Coordinator implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> read(Query query, Function<byte[], T> decoder) {
-        return connection.call(() -> connection.read(query, decoder), value -> {});
+        return connection.call(() -> connection.read(query, decoder), _ -> {});
     }
 
     private <T> CompletableFuture<T> write(Operation operation, Function<Reply, T> decoder) {

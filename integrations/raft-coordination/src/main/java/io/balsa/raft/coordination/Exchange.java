@@ -55,7 +55,7 @@ final class Exchange<T> {
     static <T> CompletableFuture<T> start(
             Environment environment, Kind kind, long timeoutNanos, Supplier<CompletableFuture<T>> send) {
         Exchange<T> exchange = new Exchange<>(environment, kind, timeoutNanos, send);
-        Futures.whenDone(exchange.result, (value, failure) -> exchange.abandonAttempt());
+        Futures.whenDone(exchange.result, (_, _) -> exchange.abandonAttempt());
         exchange.attempt(FIRST_BACKOFF_NANOS);
         return exchange.result;
     }

@@ -21,7 +21,7 @@ final class Futures {
 
     /** Cancels the request once the result is complete, for whatever reason. */
     static void cancelAfter(CompletableFuture<?> result, CompletableFuture<?> request) {
-        var _ = result.handle((value, failure) -> !request.isDone() && request.cancel(false));
+        var _ = result.handle((_, _) -> !request.isDone() && request.cancel(false));
     }
 
     static <S, T> CompletableFuture<T> map(CompletableFuture<S> request, Function<S, T> function) {

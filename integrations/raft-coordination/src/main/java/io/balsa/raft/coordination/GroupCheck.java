@@ -47,12 +47,12 @@ final class GroupCheck {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         CompletableFuture<T> result = new CompletableFuture<>();
         Futures.cancelAfter(result, turn);
-        Futures.whenDone(turn, (none, refusal) -> {
+        Futures.whenDone(turn, (_, refusal) -> {
             serial.execute(() -> waiting.remove(turn));
             CompletableFuture<T> sent =
                     refusal == null ? Futures.start(proposal) : CompletableFuture.failedFuture(refusal);
             Futures.cancelAfter(result, sent);
-            Futures.whenDone(sent, (value, failure) -> Connection.complete(result, value, failure, late -> {}));
+            Futures.whenDone(sent, (value, failure) -> Connection.complete(result, value, failure, _ -> {}));
         });
         serial.execute(() -> enqueue(turn));
         return result;
@@ -119,7 +119,7 @@ final class GroupCheck {
             return failure.getClass().getSimpleName().equals("RequestRejectedException")
                     && reason.equals(String.valueOf(
                             failure.getClass().getMethod("reason").invoke(failure)));
-        } catch (ReflectiveOperationException e) { // another library's class of that name
+        } catch (ReflectiveOperationException _) { // another library's class of that name
             return false;
         }
     }

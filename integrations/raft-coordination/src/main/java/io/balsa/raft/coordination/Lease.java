@@ -143,7 +143,7 @@ public final class Lease implements AutoCloseable {
         CompletableFuture<Reply> request =
                 connection.propose(new Operation.Revoke(id), Exchange.Kind.IDEMPOTENT, connection.timeoutNanos());
         Futures.cancelAfter(revoked, request);
-        Futures.whenDone(request, (reply, failure) -> {
+        Futures.whenDone(request, (_, failure) -> {
             connection.forget(this); // only now, so that closing the coordinator waits for the reply
             if (failure == null) {
                 revoked.complete(null);

@@ -16,7 +16,7 @@ record ListenerSubscriber<T>(Consumer<? super T> listener, CompletableFuture<Voi
 
     @Override
     public void onSubscribe(Flow.Subscription subscription) {
-        Futures.whenDone(done, (none, failure) -> subscription.cancel());
+        Futures.whenDone(done, (_, _) -> subscription.cancel());
         subscription.request(Long.MAX_VALUE);
     }
 

@@ -72,14 +72,14 @@ final class LockRequest {
         Environment.Timer silence = environment.schedule(Math.max(limitNanos, FIRST_REPLY_NANOS), giveUp);
         Futures.whenDone(request.acquired, (hold, failure) -> {
             if (request.acquired.isCancelled()) {
-                Futures.whenDone(request.left, (none, never) -> giveUp.run());
+                Futures.whenDone(request.left, (_, _) -> giveUp.run());
             } else if (failure != null) {
                 result.completeExceptionally(failure);
             } else if (!result.complete(Optional.of(hold))) {
                 hold.close();
             }
         });
-        Futures.whenDone(result, (outcome, failure) -> {
+        Futures.whenDone(result, (_, _) -> {
             wait.cancel();
             silence.cancel();
         });
@@ -100,7 +100,7 @@ final class LockRequest {
         } else {
             Futures.whenDone(
                     CompletableFuture.anyOf(leaving.get().left, acquired),
-                    (none, cancelled) -> lease.serial().execute(this::beginAfterReleases));
+                    (_, _) -> lease.serial().execute(this::beginAfterReleases));
         }
     }
 
@@ -110,7 +110,7 @@ final class LockRequest {
             acquired.completeExceptionally(admission.failure());
             return;
         }
-        Futures.whenDone(acquired, (hold, failure) -> {
+        Futures.whenDone(acquired, (_, failure) -> {
             if (failure != null) {
                 release();
             }
@@ -193,7 +193,7 @@ final class LockRequest {
         }
         exchange.cancel(false);
         Operation.Release release = new Operation.Release(lease.id(), number);
-        await(connection.propose(release, Exchange.Kind.INSISTENT, Exchange.FOREVER), reply -> {
+        await(connection.propose(release, Exchange.Kind.INSISTENT, Exchange.FOREVER), _ -> {
             lease.remove(this);
             left.complete(null);
         });

@@ -56,7 +56,7 @@ final class RegisteredKey {
             write(0);
             return;
         }
-        KeyValue stored = found.get(0);
+        KeyValue stored = found.getFirst();
         if (stored.revision() == revision) {
             attempt.activeWhile(lease::isValid);
         } else if (stored.value().equals(value)) {

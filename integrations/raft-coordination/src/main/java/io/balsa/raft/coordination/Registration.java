@@ -108,7 +108,7 @@ public final class Registration implements AutoCloseable {
         attempt = next;
         long startNanos = environment.nanoTime();
         next.run(() -> recipe.accept(next));
-        Futures.whenDone(next.ended, (none, failure) -> serial.execute(() -> onEnded(startNanos, failure)));
+        Futures.whenDone(next.ended, (_, failure) -> serial.execute(() -> onEnded(startNanos, failure)));
     }
 
     private void onEnded(long startNanos, @Nullable Throwable failure) {
@@ -171,8 +171,8 @@ public final class Registration implements AutoCloseable {
         void after(long delayNanos, Runnable action) {
             CompletableFuture<Void> due = new CompletableFuture<>();
             Environment.Timer pause = environment.schedule(delayNanos, () -> due.complete(null));
-            Futures.whenDone(due, (none, cancelled) -> pause.cancel());
-            await(due, none -> action.run());
+            Futures.whenDone(due, (_, _) -> pause.cancel());
+            await(due, _ -> action.run());
         }
 
         /** Runs an action unless the attempt has ended. If the action throws, the attempt fails. */
@@ -211,7 +211,7 @@ public final class Registration implements AutoCloseable {
         }
 
         private void atEnd(Runnable action) {
-            Futures.whenDone(ended, (none, failure) -> action.run());
+            Futures.whenDone(ended, (_, _) -> action.run());
         }
 
         private void end(@Nullable Throwable failure) {
@@ -229,7 +229,7 @@ public final class Registration implements AutoCloseable {
                     atEnd(lease::closeIfValid);
                     Futures.whenDone(
                             lease.ended(),
-                            (none, never) -> end(new CoordinationException(
+                            (_, _) -> end(new CoordinationException(
                                     CoordinationException.Reason.LEASE_ENDED,
                                     "its lease was lost, and is being replaced")));
                 }

@@ -59,7 +59,7 @@ final class Window {
         if (waiting.contains(request) && request.timeoutNanos != Exchange.FOREVER) {
             request.timer = environment.schedule(request.remainingNanos(), () -> serial.execute(() -> expire(request)));
         }
-        Futures.whenDone(request.result, (value, failure) -> serial.execute(() -> remove(request)));
+        Futures.whenDone(request.result, (_, _) -> serial.execute(() -> remove(request)));
     }
 
     private void startWaiting() {

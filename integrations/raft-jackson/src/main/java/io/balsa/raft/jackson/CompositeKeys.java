@@ -94,7 +94,7 @@ final class CompositeKeys {
             parts.add(readPart(in, context));
         }
         require(!parts.isEmpty(), context);
-        return Key.of(parts.get(0), parts.subList(1, parts.size()).toArray());
+        return Key.of(parts.getFirst(), parts.subList(1, parts.size()).toArray());
     }
 
     private static @Nullable Object readPart(JsonParser in, DeserializationContext context) {
@@ -121,7 +121,7 @@ final class CompositeKeys {
         require(in.nextToken() == JsonToken.END_OBJECT, context);
         try {
             return parser.apply(text); // not the mapper's reader, which an application may have replaced
-        } catch (IllegalArgumentException | DateTimeException e) {
+        } catch (IllegalArgumentException | DateTimeException _) {
             return context.reportInputMismatch(Key.class, FORM);
         }
     }
@@ -131,7 +131,7 @@ final class CompositeKeys {
         try {
             var _ = Key.of(LocalDate.EPOCH);
             return true;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

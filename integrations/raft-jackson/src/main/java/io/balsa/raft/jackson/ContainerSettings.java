@@ -157,7 +157,7 @@ final class ContainerSettings {
             }
             return value.getClass().getMethod("equals", Object.class).getDeclaringClass() != Object.class
                     && !value.equals(copied);
-        } catch (ReflectiveOperationException e) { // a named module that is open only to Jackson
+        } catch (ReflectiveOperationException _) { // a named module that is open only to Jackson
             return false;
         }
     }

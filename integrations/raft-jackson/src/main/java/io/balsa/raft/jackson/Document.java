@@ -53,7 +53,7 @@ record Document(String json, String classes, boolean hasIds) {
         private void add(List<String> path) {
             SetPaths paths = this;
             for (String name : path) {
-                paths = paths.below.computeIfAbsent(name, absent -> new SetPaths());
+                paths = paths.below.computeIfAbsent(name, _ -> new SetPaths());
             }
             paths.isSet = true;
         }
@@ -66,7 +66,7 @@ record Document(String json, String classes, boolean hasIds) {
         out.note(value);
         try (out) {
             mapper.writeValue(out, Collections.singletonList(value));
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             return UNKNOWN;
         }
         return new Document(json.toString(), out.classes.toString(), out.hasIds);
@@ -83,7 +83,7 @@ record Document(String json, String classes, boolean hasIds) {
                 if (token.isStructStart()) {
                     path.add("");
                 } else if (token.isStructEnd()) {
-                    path.remove(path.size() - 1);
+                    path.removeLast();
                 } else if (token == JsonToken.PROPERTY_NAME) {
                     path.set(path.size() - 1, in.currentName());
                 } else if (isMark(in) && in.streamReadContext().inArray()) {

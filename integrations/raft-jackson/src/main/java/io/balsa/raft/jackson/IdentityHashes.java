@@ -104,7 +104,7 @@ final class IdentityHashes {
         try {
             ClassUtil.checkAndFixAccess(accessor, true);
             return true;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

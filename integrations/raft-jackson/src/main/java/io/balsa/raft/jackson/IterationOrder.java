@@ -78,7 +78,7 @@ enum IterationOrder {
             try {
                 var _ = set.contains(this);
                 return order;
-            } catch (RuntimeException e) { // an application's set may refuse an element of another class
+            } catch (RuntimeException _) { // an application's set may refuse an element of another class
                 return DEFINED;
             }
         }

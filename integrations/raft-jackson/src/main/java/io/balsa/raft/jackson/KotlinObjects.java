@@ -108,7 +108,7 @@ final class KotlinObjects extends ValueDeserializerModifier {
                     }
                 }
                 return instance;
-            } catch (IllegalAccessException | IllegalArgumentException e) { // a superclass's package is not open
+            } catch (IllegalAccessException | IllegalArgumentException _) { // a superclass's package is not open
                 return copy;
             }
         }

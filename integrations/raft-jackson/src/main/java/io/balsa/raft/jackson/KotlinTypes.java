@@ -30,7 +30,7 @@ final class KotlinTypes {
         return Arrays.stream(type.getDeclaredFields())
                 .filter(field -> field.getName().equals("INSTANCE") && field.getType() == type)
                 .filter(field -> Modifier.isStatic(field.getModifiers()))
-                .filter(field -> Arrays.stream(type.getDeclaredConstructors())
+                .filter(_ -> Arrays.stream(type.getDeclaredConstructors())
                         .allMatch(constructor -> Modifier.isPrivate(constructor.getModifiers())))
                 .findFirst();
     }

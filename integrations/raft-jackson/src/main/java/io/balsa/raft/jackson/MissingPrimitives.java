@@ -27,7 +27,7 @@ final class MissingPrimitives extends ValueDeserializerModifier {
         boolean fillsIn(String property);
     }
 
-    static final Policy REFUSE = property -> false;
+    static final Policy REFUSE = _ -> false;
 
     @Override
     public ValueDeserializer<?> modifyDeserializer(

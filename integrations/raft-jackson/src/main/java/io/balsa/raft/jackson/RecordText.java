@@ -31,7 +31,7 @@ final class RecordText {
         RecordText parser = new RecordText();
         List<@Nullable Object> readings = parser.readings(type, text);
         return readings.size() == 1 && parser.steps <= MAX_STEPS
-                ? Optional.ofNullable(readings.get(0))
+                ? Optional.ofNullable(readings.getFirst())
                 : Optional.empty();
     }
 
@@ -122,7 +122,7 @@ final class RecordText {
                     .filter(value -> (value instanceof Double || value instanceof Float)
                             ? !text.equals("null")
                             : value.toString().equals(text));
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             return Optional.empty();
         }
     }
@@ -134,7 +134,7 @@ final class RecordText {
                     .toArray(Class<?>[]::new));
             ClassUtil.checkAndFixAccess(canonical, true); // a named module is open to Jackson only
             return Optional.of(canonical.newInstance(components.toArray()));
-        } catch (ReflectiveOperationException e) { // the constructor refuses this reading
+        } catch (ReflectiveOperationException _) { // the constructor refuses this reading
             return Optional.empty();
         }
     }

@@ -339,7 +339,7 @@ final class Sample {
                         || discoveries > priorDiscoveries
                         || (Integer.bitCount(index) == 1 && weight - priorWeight <= LIGHT);
                 while (!keeps && reductions.size() > priorReductions) {
-                    reductions.remove(reductions.size() - 1);
+                    reductions.removeLast();
                 }
                 index++;
                 priorWeight = weight;

@@ -56,7 +56,7 @@ final class Shapes {
             try (JsonParser parser = mapper.createParser("")) {
                 return Optional.of(RoundTrip.withContext(
                         mapper, writing -> step.apply(new Shapes(this, writing, Shape.contextOf(parser)))));
-            } catch (RuntimeException | LinkageError e) {
+            } catch (RuntimeException | LinkageError _) {
                 return Optional.empty(); // Jackson maps the type, or reports why it cannot
             }
         }
@@ -100,7 +100,7 @@ final class Shapes {
         require(!path.contains(type) && path.size() < MAX_DEPTH && visits <= MAX_VISITS);
         path.add(type);
         Shape shape = shapeOf(type);
-        path.remove(path.size() - 1);
+        path.removeLast();
         return shape;
     }
 

@@ -66,7 +66,7 @@ final class Shortcut {
             in.nextToken();
             Object value = root.get().readNullable(in);
             return in.nextToken() == null ? value : UNDECIDED;
-        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError _) {
             return UNDECIDED;
         }
     }
@@ -89,7 +89,7 @@ final class Shortcut {
         Optional<Shape> root = shape.get();
         try {
             return root.isPresent() && isAlike(value, root.get().copy(value), likeness);
-        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError _) {
             return false;
         }
     }
@@ -103,7 +103,7 @@ final class Shortcut {
         try {
             root.get().compareNullable(value, copy, likeness);
             return true;
-        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError _) {
             return false;
         }
     }

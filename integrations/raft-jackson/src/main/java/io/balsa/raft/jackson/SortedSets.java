@@ -32,7 +32,7 @@ final class SortedSets extends NopAnnotationIntrospector {
 
     static List<Object> byText(Collection<?> elements, Function<Object, String> textOf) {
         SortedMap<String, List<Object>> byText = new TreeMap<>();
-        elements.forEach(element -> byText.computeIfAbsent(textOf.apply(element), text -> new ArrayList<>())
+        elements.forEach(element -> byText.computeIfAbsent(textOf.apply(element), _ -> new ArrayList<>())
                 .add(element));
         return byText.values().stream().flatMap(List::stream).toList();
     }

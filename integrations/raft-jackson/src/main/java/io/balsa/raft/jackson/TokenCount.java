@@ -94,7 +94,7 @@ final class TokenCount {
             in.nextToken();
             value(type, null);
             return new DecodedSize(builtBytes, keptBytes, peakBytes);
-        } catch (RuntimeException | StackOverflowError e) {
+        } catch (RuntimeException | StackOverflowError _) {
             return new DecodedSize(builtBytes, 0, peakBytes); // decoding gets this far too, and then reports the fault
         }
     }

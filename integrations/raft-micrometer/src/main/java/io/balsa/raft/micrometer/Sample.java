@@ -94,7 +94,7 @@ final class Sample implements MetricVisitor {
                 writeNanos = Math.max(writeNanos, queues.oldestWrite().toNanos());
                 differingIndex =
                         differingIndex > 0 ? differingIndex : NodeDoor.of(node).firstDifferingIndex();
-            } catch (GroupException | NodeStoppedException e) {
+            } catch (GroupException | NodeStoppedException _) {
                 // The group is not open, so it has no state.
             }
         }

@@ -74,7 +74,7 @@ final class ForeignDatabase implements AutoCloseable {
                 // The default would drop everything after a corrupt record without an error.
                 .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords);
         // A hash memtable would lose those keys of the write-ahead log that are shorter than the prefix.
-        ColumnFamilyOptions data = descriptors.get(0).getOptions().setMemTableConfig(new SkipListMemTableConfig());
+        ColumnFamilyOptions data = descriptors.getFirst().getOptions().setMemTableConfig(new SkipListMemTableConfig());
         withoutOperator = SourceSemantics.apply(data, recorded, commands, scratch);
         db = RocksDB.openReadOnly(options, directory.toString(), descriptors, families);
         requireOneFamily();
@@ -85,7 +85,7 @@ final class ForeignDatabase implements AutoCloseable {
     String explain(RocksDBException failure) {
         String message = String.valueOf(failure.getMessage());
         return withoutOperator
-                .filter(reason -> message.contains("merge_operator"))
+                .filter(_ -> message.contains("merge_operator"))
                 .map(reason -> "it has merges, and " + reason + " (" + message + ")")
                 .orElse(message);
     }

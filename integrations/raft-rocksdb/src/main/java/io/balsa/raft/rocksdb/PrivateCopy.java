@@ -34,7 +34,7 @@ record PrivateCopy(Path directory) implements AutoCloseable {
     private void link(Path file, String name) throws IOException {
         try {
             Files.createSymbolicLink(directory.resolve(name), file.toAbsolutePath());
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException | UnsupportedOperationException _) {
             copy(file, name);
         }
     }

@@ -87,7 +87,7 @@ final class RocksFiles {
             } else if (name.startsWith("MANIFEST-")) {
                 verifyLog(file);
             }
-        } catch (EOFException e) {
+        } catch (EOFException _) {
             throw corrupt(file, "it is truncated");
         }
     }
@@ -102,7 +102,7 @@ final class RocksFiles {
             }
             try {
                 verifyLog(directory.resolve(name));
-            } catch (EOFException tornTail) {
+            } catch (EOFException _) {
                 // RocksDB drops the record, and with it a flush that was never reported as done.
             }
         }

@@ -183,7 +183,7 @@ final class Tuning implements AutoCloseable {
             RocksDB.openReadOnly(strict, directory.toString(), families(records), new ArrayList<>())
                     .close();
             return true;
-        } catch (RocksDBException missing) {
+        } catch (RocksDBException _) {
             return false; // the open that follows reports any other cause
         }
     }

@@ -44,14 +44,14 @@ final class WideColumns {
                 .toList();
         List<ColumnFamilyHandle> families = new ArrayList<>();
         try (DBOptions options = recoveringLike(source);
-                Options tables = new Options(options, descriptors.get(0).getOptions());
+                Options tables = new Options(options, descriptors.getFirst().getOptions());
                 RocksDB db = RocksDB.open(options, copy.directory().toString(), descriptors, families);
                 CompactRangeOptions everything =
                         new CompactRangeOptions().setBottommostLevelCompaction(BottommostLevelCompaction.kForce)) {
             if (isPlain(db, tables)) {
                 return false;
             }
-            db.compactRange(families.get(0), null, null, everything);
+            db.compactRange(families.getFirst(), null, null, everything);
             return !isPlain(db, tables);
         } finally {
             descriptors.forEach(descriptor -> descriptor.getOptions().close());

@@ -112,7 +112,7 @@ final class CoordinatorLockRegistry implements LockRegistry {
     }
 
     private synchronized LocalLock beginUse(String name) {
-        LocalLock local = inUse.computeIfAbsent(name, absent -> new LocalLock());
+        LocalLock local = inUse.computeIfAbsent(name, _ -> new LocalLock());
         local.uses++;
         return local;
     }

@@ -47,7 +47,7 @@ final class LockLease {
                 Lease lease = current().get(grantWaitNanos, TimeUnit.NANOSECONDS);
                 return coordinator.tryLock(
                         name, lease, process.obtain(), Duration.ofNanos(deadlineNanos - System.nanoTime()));
-            } catch (TimeoutException e) {
+            } catch (TimeoutException _) {
                 return Optional.empty();
             } catch (ExecutionException e) {
                 if (!isOutage(e.getCause())) {
@@ -69,7 +69,7 @@ final class LockLease {
         CompletableFuture<Lease> next = coordinator.lease(timeToLive);
         grant = next;
         // An idle registry replaces its lease too, or the coordinator's health would report the loss for ever.
-        var _ = next.thenCompose(Lease::lost).whenComplete((none, failure) -> {
+        var _ = next.thenCompose(Lease::lost).whenComplete((_, failure) -> {
             if (failure == null || isOutage(failure.getCause())) {
                 var unusedReplacement = current();
             }

@@ -39,7 +39,7 @@ final class NodeLifecycle implements SmartLifecycle, ApplicationListener<Applica
     /** Not done in {@link #start()}: Spring reports a correct liveness state after that, which would hide an early failure. */
     @Override
     public void onApplicationEvent(ApplicationReadyEvent event) {
-        var _ = terminated.get().whenComplete((closed, failure) -> {
+        var _ = terminated.get().whenComplete((_, failure) -> {
             if (failure != null && running) {
                 AvailabilityChangeEvent.publish(event.getApplicationContext(), failure, LivenessState.BROKEN);
             }

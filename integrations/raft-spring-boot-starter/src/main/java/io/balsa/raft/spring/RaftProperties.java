@@ -202,7 +202,7 @@ record RaftProperties(
             }
             try {
                 return Optional.of(DurationStyle.detectAndParse(timeout));
-            } catch (IllegalArgumentException notSpringSyntax) {
+            } catch (IllegalArgumentException _) {
                 try {
                     return Optional.of(Durations.parse(timeout));
                 } catch (IllegalArgumentException e) {

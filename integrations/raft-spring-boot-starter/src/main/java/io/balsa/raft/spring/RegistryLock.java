@@ -35,7 +35,7 @@ record RegistryLock(CoordinatorLockRegistry registry, String name) implements Fe
             while (true) {
                 try {
                     return registry.acquire(name, waitNanos);
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     interrupted = true;
                 }
             }

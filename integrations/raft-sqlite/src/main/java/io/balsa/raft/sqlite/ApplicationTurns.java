@@ -22,7 +22,7 @@ final class ApplicationTurns {
             boolean taken = turn.tryLock(trialIsOverdue ? 0 : MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
             trialIsOverdue = !taken;
             return taken;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }

@@ -101,7 +101,7 @@ record LevelTrial(
 
     private void changeLevel(Path copy) {
         try (SqliteStateMachine machine = new SqliteStateMachine(copy, new Interruptible(commands, turns, due))) {
-            machine.open((key, value) -> {});
+            machine.open((_, _) -> {});
             machine.levelChanged(from, to);
             machine.commit(new RecordChanges(false, List.of(), Map.of()));
         }
@@ -133,7 +133,7 @@ record LevelTrial(
         @Override
         public Map<Integer, SqliteMigration> migrations() {
             Map<Integer, SqliteMigration> inTurns = new TreeMap<>(due);
-            inTurns.replaceAll((level, migration) -> db -> turns.runTried(migration, db));
+            inTurns.replaceAll((_, migration) -> db -> turns.runTried(migration, db));
             return inTurns;
         }
 

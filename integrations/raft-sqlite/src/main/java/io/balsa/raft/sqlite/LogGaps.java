@@ -24,7 +24,7 @@ final class LogGaps {
     private static Path realPath(Path database) {
         try {
             return database.toRealPath();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return database; // the queries report a missing file
         }
     }

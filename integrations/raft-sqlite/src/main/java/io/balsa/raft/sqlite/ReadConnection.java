@@ -138,7 +138,7 @@ final class ReadConnection implements AutoCloseable {
                 connection.restartTransaction();
                 return;
             }
-        } catch (SQLException e) {
+        } catch (SQLException _) {
             reusable = false; // the query closed the connection, or caught an error that ended the transaction
         }
         close();
@@ -203,10 +203,10 @@ final class ReadConnection implements AutoCloseable {
         @Override
         public String inspect(String sql) throws SQLException {
             List<SqlStatement> statements = SqlStatement.split(sql);
-            if (statements.isEmpty() || !changesFile(statements.get(0))) {
+            if (statements.isEmpty() || !changesFile(statements.getFirst())) {
                 return sql;
             }
-            String pragma = statements.get(0).pragma();
+            String pragma = statements.getFirst().pragma();
             return "PRAGMA " + (pragma.endsWith("_mode") ? pragma : "skipped");
         }
 

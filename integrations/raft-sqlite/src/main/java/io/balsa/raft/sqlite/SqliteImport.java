@@ -90,7 +90,7 @@ public final class SqliteImport {
                         used = index.tryLock(OPEN_CONNECTION_BYTE, 1, false) == null;
                     }
                 }
-            } catch (OverlappingFileLockException e) {
+            } catch (OverlappingFileLockException _) {
                 used = true;
             }
             if (used) {
@@ -107,7 +107,7 @@ public final class SqliteImport {
             long done = 0;
             for (Path file : files) {
                 String suffix =
-                        file.toString().substring(files.get(0).toString().length());
+                        file.toString().substring(files.getFirst().toString().length());
                 try (FileChannel in = FileChannel.open(file);
                         FileChannel out = FileChannel.open(
                                 sibling(copy, suffix), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

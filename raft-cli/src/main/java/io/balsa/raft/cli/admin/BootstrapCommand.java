@@ -117,7 +117,7 @@ public final class BootstrapCommand extends Subcommand {
     /** The first pass only looks for hosts that are down, because any of them may have a waiting group's data. */
     private int allGroups(GroupBootstrap bootstrap, Output output) throws CommandFailure {
         GroupScan scan = allGroups.scan(options);
-        Coverage running = scan.once((hosts, group) -> false, GroupProgress.silent());
+        Coverage running = scan.once((_, _) -> false, GroupProgress.silent());
         if (!running.isComplete()) {
             throw new CommandFailure(
                     "refused: cannot check every host for data: " + String.join("; ", running.warnings()));

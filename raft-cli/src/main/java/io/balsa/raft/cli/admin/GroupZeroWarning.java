@@ -30,7 +30,7 @@ final class GroupZeroWarning {
         json.put("group", 0);
         StrictJson.readObject(StrictJson.write(result)).forEachEntry(json::put);
         List<String> named = new ArrayList<>(lines);
-        named.set(0, "group 0: " + named.get(0));
+        named.set(0, "group 0: " + named.getFirst());
         output.print(json, named);
         output.warn("this covered only group 0, and none of the hosts' other groups; use --group N"
                 + (output.command().findOption("--all-groups") == null ? "" : " or --all-groups"));

@@ -42,14 +42,14 @@ final class LevelCensus {
         addGroup(group, LevelText.read(features.path("active")));
         for (JsonNode member : features.path("supported")) {
             supported
-                    .computeIfAbsent(member.path("id").asLong(), id -> new LinkedHashSet<>())
+                    .computeIfAbsent(member.path("id").asLong(), _ -> new LinkedHashSet<>())
                     .add(supportedIn(member));
         }
         features.path("silent").forEach(id -> silent.add(id.asLong()));
     }
 
     void addGroup(int group, Levels levels) {
-        active.merge(levels, new Count(1, group), (before, one) -> new Count(before.groups + 1, before.example));
+        active.merge(levels, new Count(1, group), (before, _) -> new Count(before.groups + 1, before.example));
     }
 
     void forgetGroups() {

@@ -105,7 +105,7 @@ public final class ArchiveCommand {
                 while (true) {
                     Thread.sleep(archiver.step().toMillis());
                 }
-            } catch (OutOfMemoryError e) {
+            } catch (OutOfMemoryError _) {
                 throw new CommandFailure("a command does not fit into the heap of "
                         + (Runtime.getRuntime().maxMemory() >> 20)
                         + " MiB; start Java with an -Xmx of at least five times the largest command");

@@ -112,7 +112,7 @@ final class Archiver implements AutoCloseable {
         }
         List<Generation> all = archive.generations();
         if (!all.isEmpty()) {
-            Generation newest = all.get(all.size() - 1);
+            Generation newest = all.getLast();
             try {
                 open(newest, newest.backup().verified());
             } catch (IOException | CorruptionException e) {

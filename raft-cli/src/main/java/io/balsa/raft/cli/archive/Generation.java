@@ -52,9 +52,9 @@ record Generation(String name, Disk disk) {
         try {
             List<String> files = disk.list();
             return !files.isEmpty() && !files.contains(UNPUBLISHED);
-        } catch (NoSuchFileException pruned) {
+        } catch (NoSuchFileException _) {
             return false;
-        } catch (AccessDeniedException unreadable) {
+        } catch (AccessDeniedException _) {
             return true; // so that it is reported, and hides no other
         }
     }
@@ -146,11 +146,11 @@ record Generation(String name, Disk disk) {
         disk.syncDirectory();
         deleteFiles(disk, BACKUP::equals); // first, because a foreign file may stop the rest
         if (disk.list().contains(LOG)) {
-            deleteFiles(disk.directory(LOG), file -> true);
+            deleteFiles(disk.directory(LOG), _ -> true);
             disk.directory(LOG).deleteDirectory();
         }
         deleteFiles(disk, file -> !file.equals(UNPUBLISHED));
-        deleteFiles(disk, file -> true);
+        deleteFiles(disk, _ -> true);
         disk.deleteDirectory();
     }
 

@@ -152,7 +152,7 @@ final class GenerationLog implements AutoCloseable {
                 payloads.add(run.copyOfPayload(index));
             }
         }
-        EntryRun first = runs.get(0);
+        EntryRun first = runs.getFirst();
         return EntryRun.of(first.firstIndex(), first.term(), first.kind(), payloads);
     }
 

@@ -73,7 +73,7 @@ record Marks(Disk disk, String file) {
             return IntStream.range(0, bytes.limit() / LINE_BYTES)
                     .mapToObj(i -> parse(bytes, i * LINE_BYTES))
                     .toList();
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return List.of(Optional.empty());
         }
     }
@@ -125,7 +125,7 @@ record Marks(Disk disk, String file) {
                 mark = read(in, isFromEnd ? lines - 1 - i : i);
             }
             return mark;
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         }
     }

@@ -48,7 +48,7 @@ final class Servers implements Source, AutoCloseable {
         List<String> reasons = new ArrayList<>();
         boolean mayPass = false;
         for (int asked = 0; asked < servers.size(); asked++, preferAnother()) {
-            URI server = servers.get(0);
+            URI server = servers.getFirst();
             try {
                 requireStandalone(server);
                 LogPage page = pages.log(server, position, checksum);
@@ -106,7 +106,7 @@ final class Servers implements Source, AutoCloseable {
         List<String> reasons = new ArrayList<>();
         for (URI server : candidates) {
             try {
-                backups.backup(server, file, ReadPolicy.LINEARIZABLE, (bytes, total) -> {});
+                backups.backup(server, file, ReadPolicy.LINEARIZABLE, (_, _) -> {});
                 return;
             } catch (HttpCallException e) {
                 reasons.add(server + ": " + e.getMessage());

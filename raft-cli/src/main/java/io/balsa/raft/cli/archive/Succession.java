@@ -55,7 +55,7 @@ record Succession(Archive archive, int segmentBytes) {
             Backup.Head head;
             try {
                 head = generation.backup().verified();
-            } catch (IOException corrupt) {
+            } catch (IOException _) {
                 continue;
             }
             requireHistory(head.historyId(), base.historyId());

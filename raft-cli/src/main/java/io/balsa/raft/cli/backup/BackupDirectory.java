@@ -178,7 +178,7 @@ final class BackupDirectory {
 
     int countGroups() throws IOException {
         int[] count = {0};
-        forEachGroup(group -> count[0]++);
+        forEachGroup(_ -> count[0]++);
         return count[0];
     }
 

@@ -139,8 +139,8 @@ public final class ClusterBackup {
             return false;
         }
         List<Replica> replicas = group.runningMembers(hosts);
-        ClusterIdentity running = ClusterIdentity.in(
-                admin.group(group.group()).status(hosts.address(replicas.get(0).host())));
+        ClusterIdentity running = ClusterIdentity.in(admin.group(group.group())
+                .status(hosts.address(replicas.getFirst().host())));
         try {
             GroupFile earlier = GroupFile.read(file);
             Optional<String> difference = earlier.identity().differenceFrom(running);
@@ -174,8 +174,8 @@ public final class ClusterBackup {
         List<String> errors = new ArrayList<>();
         for (Replica source : sources) {
             try {
-                SnapshotInfo info = admin.group(group.group())
-                        .backup(hosts.address(source.host()), file, policy, (bytes, total) -> {});
+                SnapshotInfo info =
+                        admin.group(group.group()).backup(hosts.address(source.host()), file, policy, (_, _) -> {});
                 if (policy == ReadPolicy.LOCAL) {
                     reportMissingEntries(group, info.index(), sources);
                     reportIfUnconfirmed(group, source);

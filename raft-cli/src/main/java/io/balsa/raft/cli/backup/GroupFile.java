@@ -42,7 +42,7 @@ public record GroupFile(ExportedSnapshot header, Optional<GroupState> state) {
     private static Optional<GroupState> readState(InputStream in) {
         try (SnapshotContent.Opened content = SnapshotContent.open(in)) {
             return Optional.of(ReplicatedState.parse(content.sections()).group());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty(); // the servers may be newer than this tool; the backup is still valid
         }
     }

@@ -172,7 +172,7 @@ public final class ClusterOptions {
     public AdminClient clientOf(List<URI> servers, Duration limit) {
         return clients.computeIfAbsent(
                 new Route(servers, limit),
-                key -> credentials
+                _ -> credentials
                         .builderFor(servers)
                         .group(group())
                         .timeout(limit)

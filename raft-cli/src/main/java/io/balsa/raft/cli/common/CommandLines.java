@@ -36,13 +36,12 @@ public final class CommandLines {
                 .setExecutionStrategy(CommandLines::execute)
                 .setExitCodeExceptionMapper(CommandLines::exitCodeOf)
                 .setParameterExceptionHandler(CommandLines::wrongUsage)
-                .setExecutionExceptionHandler((failure, command, result) -> failed(failure, command));
+                .setExecutionExceptionHandler((failure, command, _) -> failed(failure, command));
     }
 
     /** Runs the command. If it asks a cluster, reports what it waits for, and releases its clients afterwards. */
     private static int execute(ParseResult line) {
-        CommandLine command =
-                line.asCommandLineList().get(line.asCommandLineList().size() - 1);
+        CommandLine command = line.asCommandLineList().getLast();
         Optional<ClusterOptions> cluster = clusterOptionsOf(command.getCommandSpec());
         Optional<WaitReporter> reporter =
                 cluster.map(options -> WaitReporter.start(line.commandSpec().name(), command.getErr(), options));

@@ -97,7 +97,7 @@ final class CredentialOptions {
             throw new IllegalArgumentException(
                     file + " must hold one token, but has " + tokens.size() + " lines that are not blank or comments");
         }
-        return tokens.get(0);
+        return tokens.getFirst();
     }
 
     private Optional<SSLContext> tls() throws IOException {

@@ -15,7 +15,7 @@ public final class ProgressOption {
     public StoreInspection.Progress start(CommandSpec command) {
         return isWanted()
                 ? new ByteProgress(command.root().name(), command.commandLine().getErr(), System::nanoTime)
-                : (bytes, total) -> {};
+                : (_, _) -> {};
     }
 
     boolean isWanted() {

@@ -51,7 +51,7 @@ final class WaitReporter implements AutoCloseable {
             intervalNanos = 0;
         } else if (nowNanos - printedNanos >= intervalNanos && !timer.isShutdown()) {
             printedNanos = nowNanos;
-            intervalNanos = Math.min(Math.max(QUIET.toNanos(), 2 * intervalNanos), LONGEST_INTERVAL_NANOS);
+            intervalNanos = Math.clamp(2 * intervalNanos, QUIET.toNanos(), LONGEST_INTERVAL_NANOS);
             err.println(program + ": still waiting after " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - beganNanos)
                     + " s: " + ShellText.escaped(Hints.addedTo(summary(reasons))));
             err.flush();

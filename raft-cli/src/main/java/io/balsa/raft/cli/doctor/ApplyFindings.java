@@ -43,7 +43,7 @@ record ApplyFindings(Census census, boolean hosted) {
         List<FailedEntry> skippable = failures.stream()
                 .filter(entry -> entry.otherRemedy(stoppedBefore, neverApplied).isEmpty())
                 .toList();
-        FailedEntry shown = (skippable.isEmpty() ? failures : skippable).get(0);
+        FailedEntry shown = (skippable.isEmpty() ? failures : skippable).getFirst();
         return Optional.of(new Diagnosis(
                 finding,
                 prefix(shown.group()) + shown.describe() + ". "

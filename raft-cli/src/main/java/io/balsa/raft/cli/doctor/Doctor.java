@@ -245,7 +245,7 @@ public final class Doctor {
 
     /** Every problem that any server reports, including kinds that this version does not know. */
     List<String> problems() {
-        return problems(kind -> true);
+        return problems(_ -> true);
     }
 
     private List<String> problems(Predicate<String> kinds) {
@@ -373,7 +373,7 @@ public final class Doctor {
                 return found(
                         Finding.WRONG_ADDRESS,
                         "node " + to.id() + " runs, but has never been reached at "
-                                + links.get(0).address() + ": "
+                                + links.getFirst().address() + ": "
                                 + explain(links));
             }
         }
@@ -392,7 +392,7 @@ public final class Doctor {
                 .filter(reason -> reason.contains("not trusted"))
                 .findFirst()
                 .map(reason -> reason + "; give it the same secret as its peers, or a certificate that they accept")
-                .orElse(links.get(0).reason() + "; if it listens elsewhere, 'readdress' or 'remove' it,"
+                .orElse(links.getFirst().reason() + "; if it listens elsewhere, 'readdress' or 'remove' it,"
                         + " and otherwise check its firewall and TLS settings");
     }
 

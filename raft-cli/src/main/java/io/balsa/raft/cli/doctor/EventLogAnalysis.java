@@ -112,7 +112,7 @@ final class EventLogAnalysis {
                     slowest.remove();
                 }
             }
-        } catch (IllegalArgumentException | DateTimeException e) {
+        } catch (IllegalArgumentException | DateTimeException _) {
             skipped++;
         }
     }

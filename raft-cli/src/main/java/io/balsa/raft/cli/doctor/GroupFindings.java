@@ -132,7 +132,7 @@ record GroupFindings(Census census, Set<Long> answering, boolean hosted) {
                         .filter(replica ->
                                 !group.isOutsider(replica) && replica.leaderId().isEmpty())
                         .findFirst()
-                        .map(replica -> "a replica of group " + group.group()
+                        .map(_ -> "a replica of group " + group.group()
                                 + " knows no leader: retry in a few seconds, then see 'group list --problems'"));
     }
 

@@ -37,7 +37,8 @@ final class StopCheck {
         String servers = stopping.size() == 1 ? "node " + stopping.iterator().next() : "nodes " + stopping;
         if (!objections.isEmpty()) {
             String more = objections.size() > 1 ? " (and " + (objections.size() - 1) + " more)" : "";
-            return new Diagnosis(Finding.UNSAFE_TO_STOP, "do not stop " + servers + ": " + objections.get(0) + more);
+            return new Diagnosis(
+                    Finding.UNSAFE_TO_STOP, "do not stop " + servers + ": " + objections.getFirst() + more);
         }
         long led = census.groups().stream()
                 .filter(group -> group.current().leads()

@@ -29,7 +29,7 @@ record VerdictFindings(GroupFindings groups, UnaryOperator<String> commandLine) 
         if (!group.current().leads() || !entry.isObject() || isStuck(group.current())) {
             return Optional.empty();
         }
-        String event = describe(group, entry, replica -> true);
+        String event = describe(group, entry, _ -> true);
         if (entry.path("unvouchedTerms").isEmpty()) {
             return Optional.of(event + ", and the verdict waits for "
                     + (entry.path("awaitedMembers").isEmpty()

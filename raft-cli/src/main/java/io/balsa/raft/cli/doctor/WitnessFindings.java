@@ -21,7 +21,7 @@ record WitnessFindings(GroupFindings groups) {
                         () -> own(
                                 Finding.DISK_FULL,
                                 "DISK_FULL",
-                                witness -> true,
+                                _ -> true,
                                 "free disk space; if a member is away, start it or 'demote' it, which releases the witness's log"))
                 .or(() -> own(
                         Finding.UNHEALTHY,

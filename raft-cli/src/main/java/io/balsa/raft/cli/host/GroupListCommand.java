@@ -98,11 +98,11 @@ final class GroupListCommand extends Subcommand {
         if (page.isEmpty() || (host == null && !problems)) {
             return Map.of();
         }
-        int last = page.get(page.size() - 1).group();
+        int last = page.getLast().group();
         List<Replica> replicas = new ArrayList<>();
         hosts.running().forEach((id, client) -> {
             try {
-                Hosts.list(client, HostClient.Filter.ALL, page.get(0).group(), Hosts.PAGE_ROWS)
+                Hosts.list(client, HostClient.Filter.ALL, page.getFirst().group(), Hosts.PAGE_ROWS)
                         .takeWhile(replica -> replica.group() <= last)
                         .forEach(replicas::add);
             } catch (HttpCallException e) {

@@ -22,7 +22,7 @@ public record GroupView(Replica current, SortedMap<Long, Replica> replicas) {
     public static SortedMap<Integer, GroupView> of(Collection<Replica> replicas) {
         SortedMap<Integer, SortedMap<Long, Replica>> byGroup = new TreeMap<>();
         for (Replica replica : replicas) {
-            byGroup.computeIfAbsent(replica.group(), group -> new TreeMap<>()).putIfAbsent(replica.host(), replica);
+            byGroup.computeIfAbsent(replica.group(), _ -> new TreeMap<>()).putIfAbsent(replica.host(), replica);
         }
         SortedMap<Integer, GroupView> groups = new TreeMap<>();
         byGroup.forEach((group, byHost) ->

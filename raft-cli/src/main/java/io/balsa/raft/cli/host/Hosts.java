@@ -75,7 +75,7 @@ public final class Hosts {
         if (options.namesGroup()) {
             throw new CommandFailure(ExitCode.USAGE, "this command does not take --group");
         }
-        return new Hosts(options, options.client(DEFAULT_TIMEOUT), options.surveyHosts((client, server) -> {
+        return new Hosts(options, options.client(DEFAULT_TIMEOUT), options.surveyHosts((_, server) -> {
             throw new HttpCallException(Outcome.NOT_APPLIED, server + " is not the endpoint of a RaftHost");
         }));
     }
@@ -91,7 +91,7 @@ public final class Hosts {
 
     /** Whether the servers are the nodes of a single group. */
     public boolean areStandalone() {
-        return !Survey.isOfHost(reports.get(0));
+        return !Survey.isOfHost(reports.getFirst());
     }
 
     /** The cluster's name; empty if the nodes are too old to report it. */
@@ -159,7 +159,7 @@ public final class Hosts {
         return runningReports.values().stream()
                 .flatMap(report -> Replica.membersIn(report).stream())
                 .filter(member -> member.id().value() == id)
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "no group knows the peer address of host " + text + ": write " + text + "=ADDRESS"));
     }

@@ -73,8 +73,8 @@ final class ReplaceHostCommand extends BulkCommand {
                                 > 0) {
                     return finish(hosts, groups, affected.size() - remaining.size());
                 }
-                wait.explain(
-                        "group " + remaining.get(0).group() + " needs a leader, and host " + newId + " to catch up");
+                wait.explain("group " + remaining.getFirst().group() + " needs a leader, and host " + newId
+                        + " to catch up");
                 for (GroupView view : views) {
                     if (isUnfinished(view.current())) {
                         if (view.on(newId).isEmpty()) {

@@ -84,7 +84,7 @@ enum ByteForm {
         }
         try {
             return Optional.of(UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             return Optional.empty();
         }
     }
@@ -117,10 +117,10 @@ enum ByteForm {
             }
             in.skipChildren();
             return in.nextToken() == null;
-        } catch (StreamConstraintsException e) {
+        } catch (StreamConstraintsException _) {
             throw new TableReader.RowRefused(
                     "its " + name + " is nested more than " + MAX_DEPTH + " levels deep; use --" + name + "s text");
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             return false;
         }
     }

@@ -26,7 +26,7 @@ final class KeyParts {
             return Optional.of(Key.codec().decode(bytes).parts().stream()
                     .<@Nullable Object>map(KeyParts::printed)
                     .toList());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -266,7 +266,7 @@ final class LogSnapshotCommand extends Subcommand {
                 }
                 String hostCluster = cluster;
                 ExportedSnapshot source =
-                        Seed.createStore(exported -> hostCluster, NodeId.of(id), file, store, progress.start(spec));
+                        Seed.createStore(_ -> hostCluster, NodeId.of(id), file, store, progress.start(spec));
                 return new ExportedSnapshot(
                         NodeIdentity.groupName(hostCluster, group.id().get()), source.info());
             }

@@ -86,7 +86,7 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
         public OffsetDateTime convert(String text) {
             try {
                 return OffsetDateTime.parse(text, FORMS);
-            } catch (DateTimeParseException e) {
+            } catch (DateTimeParseException _) {
                 throw new TypeConversionException(
                         "write a date, a time and a zone, such as 2027-01-05T10:15:00Z or '2027-01-05 11:15:00+0100'");
             }

@@ -111,7 +111,7 @@ final class TableReader {
             return new RowSize(key.length, value.length);
         } catch (RowRefused e) {
             throw unprintable(table, number, String.valueOf(e.getMessage()));
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             // Escapes can multiply a row's size. Only this thread allocates, and the row's copies are garbage by now.
             throw unprintable(table, number, "it is " + tooLarge());
         }

@@ -27,7 +27,7 @@ final class Discovery {
     private boolean listsHosts;
 
     Discovery(ClusterOptions options, AdminClient client) throws CommandFailure {
-        Survey survey = options.surveyHosts((unusedClient, server) -> client.status(server));
+        Survey survey = options.surveyHosts((_, server) -> client.status(server));
         survey.requireOneCluster();
         for (Survey.Response response : survey.responses()) {
             if (response.report().isEmpty()) {

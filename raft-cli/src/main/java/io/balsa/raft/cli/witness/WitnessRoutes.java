@@ -27,7 +27,7 @@ final class WitnessRoutes {
         RaftMeterBinder meters = new RaftMeterBinder(node);
         meters.bindTo(registry);
         new JvmMemoryMetrics().bindTo(registry);
-        endpoint.admin().route(Route.of("GET", "/metrics", AdminApi.INSPECT, request -> {
+        endpoint.admin().route(Route.of("GET", "/metrics", AdminApi.INSPECT, _ -> {
             meters.refresh();
             return Response.of(
                     200,

@@ -18,7 +18,7 @@ public abstract class AbstractAgent implements Agent, FutureOwner {
     private final String name;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile AgentScheduler.@Nullable Handle handle;
-    private volatile Consumer<Agent> whenEnded = agent -> {};
+    private volatile Consumer<Agent> whenEnded = _ -> {};
     private long progress; // odd within a duty cycle; only the agent's thread writes it
 
     private @Nullable Thread thread; // during a duty cycle; other threads may read a stale value

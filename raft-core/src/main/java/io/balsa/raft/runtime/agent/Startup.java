@@ -59,7 +59,7 @@ public final class Startup {
         for (long left = nanos; left > 0 && starter != null && !abandoned; left = nanos - (System.nanoTime() - begin)) {
             try {
                 TimeUnit.NANOSECONDS.timedWait(this, left);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 interrupted = true;
             }
         }

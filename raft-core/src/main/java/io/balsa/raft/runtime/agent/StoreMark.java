@@ -52,7 +52,7 @@ public final class StoreMark {
             return initial;
         }
         SortedMap<NodeId, Member> members = new TreeMap<>(initial.members());
-        members.computeIfPresent(holder, (id, member) -> member.withStore(value));
+        members.computeIfPresent(holder, (_, member) -> member.withStore(value));
         return new Membership(members, initial.voters(), initial.outgoingVoters(), initial.learners());
     }
 

@@ -112,7 +112,7 @@ public record ThreadScheduler(String prefix, IdleStrategy idleStrategy, ContextL
                 try {
                     step.run();
                     return;
-                } catch (OutOfMemoryError e) {
+                } catch (OutOfMemoryError _) {
                     clearInterrupt();
                     park(OUT_OF_MEMORY_PAUSE_NANOS);
                 }
@@ -238,7 +238,7 @@ public record ThreadScheduler(String prefix, IdleStrategy idleStrategy, ContextL
             for (long left = nanos; left > 0 && thread.isAlive(); left = nanos - (System.nanoTime() - begin)) {
                 try {
                     TimeUnit.NANOSECONDS.timedJoin(thread, left);
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     interrupted = true;
                 }
             }

@@ -19,7 +19,7 @@ public final class TurnLength {
 
     /** The turn of a group whose wait should change by this factor. */
     public long nanos(double factor) {
-        return Math.max(MIN_NANOS, Math.min(FULL_NANOS, (long) (meanNanos * Math.max(0.5, factor))));
+        return Math.clamp((long) (meanNanos * Math.max(0.5, factor)), MIN_NANOS, FULL_NANOS);
     }
 
     /** Adds a turn to a mean that covers about {@code memoryNanos} of the threads' time. */

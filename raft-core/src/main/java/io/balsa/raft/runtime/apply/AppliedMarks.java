@@ -39,7 +39,7 @@ record AppliedMarks(List<Mark> marks) {
 
     /** How many entries before the last reading fit both limits. Those from before the process started count at the mean size. */
     long entriesWithin(long maxBytes, long maxNanos) {
-        Mark last = marks.get(marks.size() - 1);
+        Mark last = marks.getLast();
         for (int i = marks.size() - 1; i > 0; i--) {
             Mark newer = marks.get(i);
             Mark older = marks.get(i - 1);

@@ -32,7 +32,7 @@ public final class LocalSnapshots {
     private final Waiters<Void> idle = new Waiters<>();
     private BooleanSupplier isShared = () -> false;
     private Runnable onTaken = () -> {};
-    private Consumer<Throwable> onFailed = failure -> {};
+    private Consumer<Throwable> onFailed = _ -> {};
     private Optional<CompletableFuture<SnapshotInfo>> retry = Optional.empty(); // an automatic snapshot after a failure
     private volatile boolean underWay;
     private volatile boolean awaitsState; // a request was refused for a restore, which has not ended

@@ -23,7 +23,7 @@ final class NextCall {
 
     /** Adds the run's entries up to this index, unless the call has them already. Returns false if the call ends before the run. */
     boolean offer(EntryRun run, long lastIndex) {
-        RunSlice previous = slices.get(slices.size() - 1);
+        RunSlice previous = slices.getLast();
         long next = previous.last() + 1;
         if (lastIndex < next) {
             return true;
@@ -47,8 +47,7 @@ final class NextCall {
 
     /** Whether the call has reached its maximum of bytes, or this many entries. */
     boolean isFull(long entries) {
-        return bytesLeft <= 0
-                || slices.get(slices.size() - 1).last() - slices.get(0).first() + 1 >= entries;
+        return bytesLeft <= 0 || slices.getLast().last() - slices.getFirst().first() + 1 >= entries;
     }
 
     List<RunSlice> slices() {

@@ -91,7 +91,7 @@ final class RunApplier {
             throw e;
         }
         onProgress.run();
-        if (results.isProposedHere(slices.get(0).run())) {
+        if (results.isProposedHere(slices.getFirst().run())) {
             outputs.replaceAll(Results::copyOf);
         }
         turn.checkTime();

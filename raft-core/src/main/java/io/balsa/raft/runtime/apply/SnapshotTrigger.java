@@ -121,7 +121,7 @@ public final class SnapshotTrigger {
     LongUnaryOperator trailingEntries(AppliedPosition position) {
         long count = config.trailingEntries();
         if (config.explicitSettings().contains("trailingEntries")) {
-            return size -> count;
+            return _ -> count;
         }
         boolean mayExceedCount =
                 kind != Kind.INCREMENTAL && position.membership().members().size() > 1;

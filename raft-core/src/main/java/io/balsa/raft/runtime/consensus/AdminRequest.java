@@ -27,7 +27,7 @@ public sealed interface AdminRequest {
         }
 
         public static Change repeatable(MembershipChange change) {
-            return new Change(inEffect -> change, true, new OwnedFuture<>());
+            return new Change(_ -> change, true, new OwnedFuture<>());
         }
 
         /** The same request, with a last adjustment to the membership in effect. */

@@ -430,7 +430,7 @@ public final class ConsensusAgent extends AbstractAgent {
     @SuppressWarnings("MixedMutabilityReturnType") // the core only reads the list, and a copy would cost every batch
     private static List<byte[]> commandsOf(List<Proposal> batch) {
         if (batch.size() == 1) {
-            return List.of(batch.get(0).command());
+            return List.of(batch.getFirst().command());
         }
         List<byte[]> commands = new ArrayList<>(batch.size());
         for (int i = 0; i < batch.size(); i++) {

@@ -68,7 +68,7 @@ public final class MessageGate {
      * the leader as a member yet.
      */
     public static MessageFilter knownSenders(RaftCore core) {
-        return (message, stamp, cycle) -> !(message instanceof NodeMessage)
+        return (message, _, _) -> !(message instanceof NodeMessage)
                 || core.membership().contains(message.from())
                 || core.leader().filter(message.from()::equals).isPresent();
     }

@@ -49,8 +49,8 @@ public final class Requests {
     private final Deque<Proposed> proposed = new ConcurrentLinkedDeque<>(); // awaiting a notice
     private long lastBatch;
     private long lastRead;
-    private BiPredicate<Proposal, RaftException> reclaims = (proposal, refusal) -> false;
-    private BiPredicate<Long, List<PendingRead<?>>> reclaimsReads = (number, batch) -> false;
+    private BiPredicate<Proposal, RaftException> reclaims = (_, _) -> false;
+    private BiPredicate<Long, List<PendingRead<?>>> reclaimsReads = (_, _) -> false;
 
     /** A submitted batch. Its proposals from position {@code from} onwards still await a notice from the core. */
     private record Proposed(long batch, int from, List<Proposal> proposals) {

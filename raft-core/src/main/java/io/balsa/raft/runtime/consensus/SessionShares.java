@@ -29,7 +29,7 @@ public final class SessionShares {
     }
 
     public void remove(Proposal proposal) {
-        bySession.computeIfPresent(sessionOf(proposal), (session, own) -> own == 1 ? null : own - 1);
+        bySession.computeIfPresent(sessionOf(proposal), (_, own) -> own == 1 ? null : own - 1);
         bySession = --count == 0 ? Map.of() : bySession;
     }
 

@@ -184,8 +184,8 @@ public final class Upkeep {
 
     private int stepAdminRequests() {
         int work = takenAdminRequests.size();
-        while (!postponed.isEmpty() && postponed.get(0).barrier.getAsBoolean()) {
-            AdminRequest change = postponed.get(0).change;
+        while (!postponed.isEmpty() && postponed.getFirst().barrier.getAsBoolean()) {
+            AdminRequest change = postponed.getFirst().change;
             postponed = List.copyOf(postponed.subList(1, postponed.size()));
             step(change);
             work++;

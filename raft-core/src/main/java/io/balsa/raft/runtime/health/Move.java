@@ -26,7 +26,7 @@ public record Move(String from, String to, boolean mayBeAlias) {
      * @param history the memberships that the storage still has, from the initial one to the latest
      */
     public static Optional<Move> find(NodeParts parts, List<Membership> history) {
-        Membership stored = history.get(history.size() - 1);
+        Membership stored = history.getLast();
         NodeId self = parts.self();
         Optional<Member> configured = parts.initialMembership().member(self);
         if (configured.isEmpty()

@@ -202,8 +202,8 @@ final class AgentPool {
         } finally {
             batch.open = false;
             int count = handOver(batch);
-            if (borrows && mayLend && count > 0 && count <= MAX_LENT_PASS && !workers.get(0).busy) {
-                workers.get(0).runNow();
+            if (borrows && mayLend && count > 0 && count <= MAX_LENT_PASS && !workers.getFirst().busy) {
+                workers.getFirst().runNow();
             } else if (count > 0) {
                 wakeWorker();
             }

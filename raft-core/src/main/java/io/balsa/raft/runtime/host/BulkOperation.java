@@ -40,10 +40,9 @@ final class BulkOperation {
     private void advance() {
         for (var step = waiting.pollFirstEntry(); step != null && !results.isDone(); step = waiting.pollFirstEntry()) {
             int group = step.getKey();
-            CompletableFuture<?> recorded =
-                    begin(step.getValue()).whenComplete((value, failure) -> record(group, failure));
+            CompletableFuture<?> recorded = begin(step.getValue()).whenComplete((_, failure) -> record(group, failure));
             if (!recorded.isDone()) {
-                var _ = recorded.whenComplete((value, failure) -> advance());
+                var _ = recorded.whenComplete((_, _) -> advance());
                 return;
             }
         }

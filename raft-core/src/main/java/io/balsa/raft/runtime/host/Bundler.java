@@ -167,7 +167,7 @@ final class Bundler {
         }
 
         private FairQueue startBacklog(NodeId to) {
-            waiting.computeIfAbsent(to, id -> new ConcurrentLinkedQueue<>()).add(this);
+            waiting.computeIfAbsent(to, _ -> new ConcurrentLinkedQueue<>()).add(this);
             return new FairQueue(maxBacklogBytes, oversizedBytes);
         }
 
@@ -203,7 +203,7 @@ final class Bundler {
         /** Writes a record's header, and returns the bundle, which has room for the body. */
         private ByteBuffer beginRecord(NodeId to, Lane lane, byte type, int group, int size) {
             unflushed = true;
-            ByteBuffer bundle = bundlesOf(lane).computeIfAbsent(to, id -> ByteBuffer.allocate(256));
+            ByteBuffer bundle = bundlesOf(lane).computeIfAbsent(to, _ -> ByteBuffer.allocate(256));
             if (bundle.position() + HEADER_BYTES + size > maxBytes) {
                 emit(to, lane, bundle);
             }
@@ -222,7 +222,7 @@ final class Bundler {
                 Frame frame = backlog.remove();
                 pack(to, frame.group(), frame);
             }
-            return backlogs.computeIfPresent(to, (id, left) -> left.isEmpty() ? null : left) != null;
+            return backlogs.computeIfPresent(to, (_, left) -> left.isEmpty() ? null : left) != null;
         }
 
         synchronized void forget(NodeId peer) {

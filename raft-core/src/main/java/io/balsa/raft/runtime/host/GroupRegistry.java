@@ -202,7 +202,7 @@ final class GroupRegistry extends AbstractAgent {
 
     private <T> CompletableFuture<T> newFuture() {
         OwnedFuture<T> future = new OwnedFuture<>();
-        future.setOwner(awaited -> runsOnCurrentThread() && factoryThread == null); // see startBatchBehindSlowFactory
+        future.setOwner(_ -> runsOnCurrentThread() && factoryThread == null); // see startBatchBehindSlowFactory
         return future;
     }
 
@@ -300,7 +300,7 @@ final class GroupRegistry extends AbstractAgent {
         };
         // The other replicas may be gone already, so a last time entry is not worth a wait.
         Request next = new Request(id, erase, future);
-        Request stop = new Request(id, () -> stopThen(next, node -> CompletableFuture.completedFuture(null)), future);
+        Request stop = new Request(id, () -> stopThen(next, _ -> CompletableFuture.completedFuture(null)), future);
         submit(force ? stop : new Request(id, () -> whenRemoved(require(id), stop), future));
         return future;
     }

@@ -19,19 +19,18 @@ final class HostHealth {
     static RaftHealth of(HostResources host, GroupRegistry groups, StorageUpkeep upkeep) {
         Map<Kind, SortedMap<Integer, String>> found = new EnumMap<>(Kind.class);
         groups.unopened()
-                .forEach((id, cause) -> found.computeIfAbsent(Kind.STOPPED, kind -> new TreeMap<>())
+                .forEach((id, cause) -> found.computeIfAbsent(Kind.STOPPED, _ -> new TreeMap<>())
                         .put(id, "it could not be opened: " + cause));
         boolean serves = groups.opened().isEmpty() && found.isEmpty();
         for (HostedGroup group : groups.opened()) {
             RaftHealth health = group.node.health();
             serves |= health.ready();
             health.problems()
-                    .forEach(problem -> found.computeIfAbsent(problem.kind(), kind -> new TreeMap<>())
+                    .forEach(problem -> found.computeIfAbsent(problem.kind(), _ -> new TreeMap<>())
                             .putIfAbsent(group.id, problem.sentence()));
         }
-        BiConsumer<Integer, String> failing =
-                (id, sentence) -> found.computeIfAbsent(Kind.TASK_FAILING, kind -> new TreeMap<>())
-                        .putIfAbsent(id, sentence);
+        BiConsumer<Integer, String> failing = (id, sentence) ->
+                found.computeIfAbsent(Kind.TASK_FAILING, _ -> new TreeMap<>()).putIfAbsent(id, sentence);
         upkeep.failures().forEach(failing);
         groups.undeleted()
                 .forEach((id, cause) -> failing.accept(

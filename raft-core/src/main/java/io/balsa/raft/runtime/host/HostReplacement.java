@@ -37,15 +37,13 @@ final class HostReplacement {
                         .ensure(MembershipChange.begin().alter(learner.withAddress(successor.address()))))
                 .orElseGet(() -> CompletableFuture.completedFuture(members));
         CompletableFuture<Membership> result = new CompletableFuture<>();
-        var _ = corrected
-                .thenCompose(done -> leader.membership().ensure(change))
-                .whenComplete((after, failure) -> {
-                    if (failure == null) {
-                        result.complete(after);
-                    } else {
-                        fail(result, failure);
-                    }
-                });
+        var _ = corrected.thenCompose(_ -> leader.membership().ensure(change)).whenComplete((after, failure) -> {
+            if (failure == null) {
+                result.complete(after);
+            } else {
+                fail(result, failure);
+            }
+        });
         return result;
     }
 

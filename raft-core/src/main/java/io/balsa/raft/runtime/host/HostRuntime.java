@@ -103,10 +103,10 @@ public final class HostRuntime implements RaftHost {
                         .open(new NodeIdentity(
                                 parts.cluster(), parts.self(), seams.random().nextLong()));
                 parts.transport().start(identity, shared.network().clients.inFrontOf(shared.network()));
-                workers.run(seams.scheduler(), this::onFailure, ended -> {});
+                workers.run(seams.scheduler(), this::onFailure, _ -> {});
                 groups.openStored();
                 upkeep.start();
-                control.run(seams.scheduler(), this::onFailure, ended -> {});
+                control.run(seams.scheduler(), this::onFailure, _ -> {});
                 parts.log()
                         .info(
                                 "started {} groups with {}, on Balsa {}",
@@ -238,7 +238,7 @@ public final class HostRuntime implements RaftHost {
             future.get(deadlineNanos - shared.seams().clock().nanoTime(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
             parts.log().info("could not {}: {}", step, e.toString());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

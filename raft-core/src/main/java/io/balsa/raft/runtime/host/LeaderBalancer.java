@@ -59,9 +59,9 @@ final class LeaderBalancer {
         CompletableFuture<GroupResults> results;
         synchronized (this) {
             if (running == null) {
-                running = unlocked.thenCompose(ignored -> survey.begin())
+                running = unlocked.thenCompose(_ -> survey.begin())
                         .thenCompose(loads -> new Run(loads, liveness.surveyablePeers()).start())
-                        .whenComplete((done, failure) -> endTurn());
+                        .whenComplete((_, _) -> endTurn());
             }
             results = running.copy(); // a caller that cancels its future must not end the run for the others
         }
@@ -98,7 +98,7 @@ final class LeaderBalancer {
         Map<NodeId, Integer> counts = new TreeMap<>();
         shared.network().directory.peers().forEach(peer -> counts.put(peer, 0));
         for (HostedGroup group : groups.opened()) {
-            group.node.status().leader().ifPresent(leader -> counts.computeIfPresent(leader.id(), (id, n) -> n + 1));
+            group.node.status().leader().ifPresent(leader -> counts.computeIfPresent(leader.id(), (_, n) -> n + 1));
         }
         Map<NodeId, Load> loads = new TreeMap<>();
         counts.forEach((id, count) -> loads.put(id, new Load(count, Set.of())));

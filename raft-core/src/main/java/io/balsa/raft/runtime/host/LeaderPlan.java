@@ -105,13 +105,13 @@ final class LeaderPlan {
     void onMoved(int group, NodeId leader) {
         led.remove(group);
         leaders.merge(self, -1, Integer::sum);
-        leaders.computeIfPresent(leader, (id, count) -> count + 1);
+        leaders.computeIfPresent(leader, (_, count) -> count + 1);
         refusals.remove(leader);
     }
 
     /** The target could not take the group, which may still go to another voter. */
     void onRefused(int group, NodeId target) {
-        refusedBy.computeIfAbsent(group, id -> new TreeSet<>()).add(target);
+        refusedBy.computeIfAbsent(group, _ -> new TreeSet<>()).add(target);
         refusals.merge(target, 1, Integer::sum);
     }
 
@@ -138,7 +138,7 @@ final class LeaderPlan {
         }
 
         void offer(int group, NodeId target) {
-            movable.computeIfAbsent(target, id -> new TreeSet<>()).add(group);
+            movable.computeIfAbsent(target, _ -> new TreeSet<>()).add(group);
         }
 
         void moveAnyTo(NodeId target) {

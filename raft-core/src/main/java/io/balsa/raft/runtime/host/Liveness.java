@@ -92,7 +92,7 @@ final class Liveness {
     }
 
     private Link link(NodeId peer) {
-        return links.computeIfAbsent(peer, id -> new Link());
+        return links.computeIfAbsent(peer, _ -> new Link());
     }
 
     /** Notices silent peers, and beats unless this host is stalled. */

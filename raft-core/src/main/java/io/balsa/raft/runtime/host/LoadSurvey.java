@@ -134,7 +134,7 @@ final class LoadSurvey {
             onAnswer(record, record.answer().get());
             completeIfDone();
         } else {
-            Answer answer = isBusyFor(route.get(0)) ? BUSY : new Answer(false, ownLoad.get(), peers.get());
+            Answer answer = isBusyFor(route.getFirst()) ? BUSY : new Answer(false, ownLoad.get(), peers.get());
             sender.accept(from, new SurveyRecord(record.survey(), route, Optional.of(answer)));
         }
     }
@@ -147,7 +147,7 @@ final class LoadSurvey {
     }
 
     private synchronized void onAnswer(SurveyRecord record, Answer answer) {
-        NodeId host = record.route().get(record.route().size() - 1);
+        NodeId host = record.route().getLast();
         if (phase != Phase.ASKING || record.survey() != survey || unanswered.remove(host) == null) {
             return;
         }

@@ -24,7 +24,7 @@ final class Multiplexer implements Transport.Receiver {
     private final AgentPool consensus;
     private final DroppedFrameLog dropped;
     private final SilentHostLog silentHosts;
-    private volatile BiConsumer<NodeId, ByteBuffer> surveys = (from, record) -> {};
+    private volatile BiConsumer<NodeId, ByteBuffer> surveys = (_, _) -> {};
 
     Multiplexer(HostParts parts, Seams seams, Bundler bundler, AgentPool consensus) {
         this.bundler = bundler;

@@ -137,7 +137,7 @@ final class PeerDirectory {
 
     /** Returns whether the host's link may have changed. Its address has not if all groups agree on it, before and after. */
     private boolean count(Member member, Listing listing, int change) {
-        Addresses addresses = uses.computeIfAbsent(member.id(), id -> new Addresses());
+        Addresses addresses = uses.computeIfAbsent(member.id(), _ -> new Addresses());
         int before = addresses.all.size();
         boolean wasStanding = addresses.standing > 0;
         addresses.count(member, change);

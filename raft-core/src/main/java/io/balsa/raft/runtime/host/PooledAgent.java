@@ -156,7 +156,7 @@ final class PooledAgent implements AgentScheduler.Handle, FutureOwner {
         for (long left = nanos; left > 0 && !ended && owner.mayWait(); left = nanos - (System.nanoTime() - begin)) {
             try {
                 TimeUnit.NANOSECONDS.timedWait(this, left);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 interrupted = true;
             }
         }

@@ -32,7 +32,7 @@ final class SpareWorkers {
             AbstractAgent worker = pool.addSpare();
             Spare spare = new Spare(worker, new AgentGroup(seams.clock(), List.of(worker)));
             spares.add(spare);
-            spare.thread.run(seams.scheduler(), onFailure, ended -> spares.remove(spare));
+            spare.thread.run(seams.scheduler(), onFailure, _ -> spares.remove(spare));
         } else {
             pool.reportQueued();
         }

@@ -87,7 +87,7 @@ final class StorageUpkeep {
 
     private void compact(HostedGroup group) {
         compacting.add(group.id);
-        var _ = group.node.compact().whenComplete((done, failure) -> {
+        var _ = group.node.compact().whenComplete((_, failure) -> {
             int failures = 0;
             if (failure == null) {
                 failed.remove(group.id);

@@ -57,7 +57,7 @@ final class TransferSlots {
             send.run();
             return;
         }
-        Peer peer = peers.computeIfAbsent(chunk.follower(), id -> new Peer());
+        Peer peer = peers.computeIfAbsent(chunk.follower(), _ -> new Peer());
         Chunk previous = peer.chunks.get(group);
         int parts = Math.min(PARTS_PER_SLOT, (chunk.length() * PARTS_PER_SLOT - 1) / chunkBytes + 1);
         peer.add(new Chunk(
@@ -137,8 +137,8 @@ final class TransferSlots {
         }
 
         void expire() {
-            while (!slots.isEmpty() && isOverdue(slots.get(0))) {
-                int group = slots.remove(0).group;
+            while (!slots.isEmpty() && isOverdue(slots.getFirst())) {
+                int group = slots.removeFirst().group;
                 if (!isWaiting(group) && slotsOf(group).isEmpty()) {
                     chunks.remove(group);
                 }
@@ -160,7 +160,7 @@ final class TransferSlots {
 
         private boolean isWaiting(int group) {
             Chunk newest = chunks.get(group);
-            return newest != null && queues.get(0).waiting.contains(newest);
+            return newest != null && queues.getFirst().waiting.contains(newest);
         }
 
         private void stopWaiting(Chunk chunk) {

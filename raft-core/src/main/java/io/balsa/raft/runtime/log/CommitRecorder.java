@@ -69,7 +69,7 @@ public final class CommitRecorder {
             unsaved = false;
             try {
                 storage.writeCommitRecord(new CommitRecord(committed, contradictedEnd));
-            } catch (StorageFullException full) {
+            } catch (StorageFullException _) {
                 requestSave();
             }
         }
@@ -94,7 +94,7 @@ public final class CommitRecorder {
             return List.of();
         }
         boolean isKnown = index == 0 || after.equals(last) || after.equals(snapshot);
-        if (!isKnown && storage.read(index, index, 1).get(0).term() != after.term()) {
+        if (!isKnown && storage.read(index, index, 1).getFirst().term() != after.term()) {
             throw new IllegalArgumentException("the committed entry " + index + " is not of term " + after.term());
         }
         return index == last.index() ? List.of() : storage.read(index + 1, last.index(), maxBytes);

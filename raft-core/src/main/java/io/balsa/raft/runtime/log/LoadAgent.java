@@ -141,7 +141,7 @@ public final class LoadAgent extends AbstractAgent {
         }
         List<Receivers> updates = receivers.takeAll();
         if (!updates.isEmpty()) {
-            Receivers latest = updates.get(updates.size() - 1);
+            Receivers latest = updates.getLast();
             chunks.closeAllBut(latest.followers, latest.baseIndex);
         }
         List<Runnable> batch = reads.takeAll();
@@ -160,7 +160,7 @@ public final class LoadAgent extends AbstractAgent {
             Consumer<LoadedRuns> reader,
             Optional<LoadPermits.Permit> granted) {
         List<EntryRun> runs = read.get();
-        if (runs.isEmpty() || !permits.isNeededFor(runs.get(0))) {
+        if (runs.isEmpty() || !permits.isNeededFor(runs.getFirst())) {
             granted.ifPresent(LoadPermits.Permit::release);
             reader.accept(LoadedRuns.ordinary(beforeOversized(runs)));
             return;
@@ -169,7 +169,7 @@ public final class LoadAgent extends AbstractAgent {
                 new LoadPermits.Claim(this, follower),
                 later -> queue(() -> deliver(follower, read, reader, Optional.of(later)))));
         if (permit.isPresent()) {
-            reader.accept(new LoadedRuns(List.of(runs.get(0)), permit));
+            reader.accept(new LoadedRuns(List.of(runs.getFirst()), permit));
         }
     }
 
@@ -196,7 +196,7 @@ public final class LoadAgent extends AbstractAgent {
     private List<EntryRun> readForFollower(Load.Entries load, BooleanSupplier isWanted) {
         try {
             return read(load.fromIndex(), load.toIndex(), load.maxBytes(), isWanted);
-        } catch (StorageException e) {
+        } catch (StorageException _) {
             return readFirst(load, isWanted);
         }
     }

@@ -120,7 +120,7 @@ public final class LogAgent extends AbstractAgent {
     }
 
     private static boolean isAscending(List<EntryRun> runs) {
-        return runs.stream().allMatch(run -> run.firstIndex() >= runs.get(0).firstIndex());
+        return runs.stream().allMatch(run -> run.firstIndex() >= runs.getFirst().firstIndex());
     }
 
     /** Stores another initial membership ahead of later writes, if the store is still empty and supports that. */
@@ -177,7 +177,7 @@ public final class LogAgent extends AbstractAgent {
         try {
             storage.replaceInitialMembership(Objects.requireNonNull(unstoredInitial));
             unstoredInitial = null;
-        } catch (StorageFullException full) {
+        } catch (StorageFullException _) {
             // Nothing was changed.
         }
     }
@@ -203,7 +203,7 @@ public final class LogAgent extends AbstractAgent {
 
     /** Defers a write. Its compaction frees space, so it runs now unless it reaches deferred entries. */
     private void defer(Write write) {
-        assert deferred.isEmpty() || deferred.get(deferred.size() - 1).number < write.number
+        assert deferred.isEmpty() || deferred.getLast().number < write.number
                 : "write " + write.number + " should be deferred behind the earlier ones";
         deferred = deferred.isEmpty() ? new ArrayList<>() : deferred;
         deferred.add(write);
@@ -222,7 +222,7 @@ public final class LogAgent extends AbstractAgent {
             }
             first = write.entries.isEmpty()
                     ? first
-                    : Math.min(first, write.entries.get(0).firstIndex());
+                    : Math.min(first, write.entries.getFirst().firstIndex());
         }
         return first;
     }
@@ -252,7 +252,7 @@ public final class LogAgent extends AbstractAgent {
             for (; runs < write.entries.size(); runs++) {
                 storage.append(write.entries.get(runs));
             }
-        } catch (StorageFullException full) {
+        } catch (StorageFullException _) {
             defer(write.from(runs));
             return write.upTo(runs);
         }
@@ -290,7 +290,7 @@ public final class LogAgent extends AbstractAgent {
 
     /** Acknowledges the complete writes of a durable batch. */
     private void sendAfterSync(List<Write> batch) {
-        List<AfterSync> messages = batch.size() == 1 ? batch.get(0).messagesAfterSync : validMessages(batch);
+        List<AfterSync> messages = batch.size() == 1 ? batch.getFirst().messagesAfterSync : validMessages(batch);
         for (int i = 0; i < messages.size(); i++) {
             sender.send(messages.get(i));
         }
@@ -326,7 +326,7 @@ public final class LogAgent extends AbstractAgent {
                 .map(SnapshotInfo::index)
                 .ifPresent(index -> dropAcknowledgements(messages, index + 1));
         if (!write.entries.isEmpty()) {
-            dropAcknowledgements(messages, write.entries.get(0).firstIndex());
+            dropAcknowledgements(messages, write.entries.getFirst().firstIndex());
         }
     }
 

@@ -49,7 +49,7 @@ public final class ComparedState {
             if (WriteHash.lengthWithoutNullMembers(json.toByteArray()) < limit) {
                 codec.canonicalForm(value).ifPresent(bytes -> writes.add(WriteHash.of(0, bytes, bytes.length)));
             }
-        } catch (RuntimeException | StackOverflowError e) {
+        } catch (RuntimeException | StackOverflowError _) {
             // The state is too large, or a snapshot will report why it cannot be encoded. The command has succeeded.
         }
     }

@@ -47,7 +47,7 @@ public final class ContentsCapture {
      * or before the query's result is delivered.
      */
     public void closeIfFailed(CompletableFuture<StateContents> read) {
-        var _ = read.whenComplete((contents, failure) -> {
+        var _ = read.whenComplete((_, failure) -> {
             if (failure != null) {
                 var unusedClosing = captured.thenAccept(StateContents::close);
             }

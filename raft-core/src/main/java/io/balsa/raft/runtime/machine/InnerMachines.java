@@ -76,7 +76,7 @@ final class InnerMachines {
                             .map(MIGRATION::get)
                             .max(Comparator.naturalOrder())
                             .orElse(Migration.NONE);
-        } catch (IOException | IndexOutOfBoundsException | IllegalArgumentException unreadable) {
+        } catch (IOException | IndexOutOfBoundsException | IllegalArgumentException _) {
             return Migration.UNKNOWN;
         }
     }

@@ -22,7 +22,7 @@ public final class NoApplication implements StateMachine {
 
     @Override
     public Optional<SnapshotWriter> snapshot() {
-        return Optional.of(out -> {});
+        return Optional.of(_ -> {});
     }
 
     @Override

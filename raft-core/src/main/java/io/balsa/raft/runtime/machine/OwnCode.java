@@ -56,7 +56,7 @@ final class OwnCode {
         try {
             return Optional.of(
                     Class.forName(internalName.replace('/', '.'), /* initialize= */ false, root.getClassLoader()));
-        } catch (ClassNotFoundException | LinkageError absent) {
+        } catch (ClassNotFoundException | LinkageError _) {
             return Optional.empty();
         }
     }

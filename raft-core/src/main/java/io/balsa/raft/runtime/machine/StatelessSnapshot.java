@@ -27,9 +27,9 @@ record StatelessSnapshot(SnapshotWriter view) implements SnapshotWriter {
     /** Whether the state machine's snapshot has a byte. */
     static boolean findsContent(StateMachine machine) {
         FirstByte sink = new FirstByte();
-        try (SnapshotWriter view = machine.snapshot().orElse(out -> {})) {
+        try (SnapshotWriter view = machine.snapshot().orElse(_ -> {})) {
             view.writeTo(sink);
-        } catch (IOException | RuntimeException stoppedOrFailed) {
+        } catch (IOException | RuntimeException _) {
             // Only content proves state. A snapshot that fails for another reason is reported when a group takes one.
         }
         return sink.written;

@@ -76,7 +76,7 @@ public final class UnsavedFields {
                                         .map(UnsavedFields::declaresRestore)
                                         .orElse(true)
                                 || get(type.getSuperclass()));
-            } catch (IOException | IndexOutOfBoundsException | IllegalArgumentException | LinkageError unreadable) {
+            } catch (IOException | IndexOutOfBoundsException | IllegalArgumentException | LinkageError _) {
                 return true;
             }
         }
@@ -235,7 +235,7 @@ public final class UnsavedFields {
             }
             boolean isInjected = (!field.isFinal() && field.isAnnotated())
                     || has(ofOthers, field, use -> use.action() == Action.ASSIGN);
-            boolean isOnlyForOthers = has(ofOthers, field, use -> true) && !has(ofChanges, field, use -> true);
+            boolean isOnlyForOthers = has(ofOthers, field, _ -> true) && !has(ofChanges, field, _ -> true);
             if (changes(ofChanges, field)) {
                 found.add("its field " + field.name() + " changes");
             } else if (isContainer
@@ -258,7 +258,7 @@ public final class UnsavedFields {
         boolean isArray = field.descriptor().startsWith("[");
         String elements =
                 isArray ? field.descriptor().substring(1) : field.generic().replaceFirst("^[^<]*", "");
-        return has(uses, field, use -> true)
+        return has(uses, field, _ -> true)
                 && !has(uses, field, use -> !READER.matcher(use.called()).matches())
                 && !elements.isEmpty()
                 && !elements.contains("[")
@@ -281,8 +281,7 @@ public final class UnsavedFields {
         List<FieldUse> ofRestore = uses(code.reachedFrom(restores.stream(), /* readsMore= */ true).stream());
         Set<String> found = new LinkedHashSet<>();
         for (Field field : fields) {
-            if (!has(of(type, ofRestore), field, use -> true)
-                    && helperChanges(type, field, ofChanges, new HashSet<>())) {
+            if (!has(of(type, ofRestore), field, _ -> true) && helperChanges(type, field, ofChanges, new HashSet<>())) {
                 found.add("the object in its field " + field.name() + " changes");
             }
         }
@@ -295,7 +294,7 @@ public final class UnsavedFields {
             code.read(owner).stream()
                     .flatMap(each -> each.fields().stream())
                     .filter(field ->
-                            field.isStatic() && field.isOrdinary() && !has(of(owner, ofRestore), field, use -> true))
+                            field.isStatic() && field.isOrdinary() && !has(of(owner, ofRestore), field, _ -> true))
                     .filter(field -> changes(of(owner, ofChanges), field)
                             || helperChanges(owner, field, ofChanges, new HashSet<>()))
                     .forEach(field ->
@@ -313,7 +312,7 @@ public final class UnsavedFields {
                 .map(FieldUse::called);
         List<Class<?>> helpers = Stream.concat(classesIn(field.descriptor()), created)
                 .flatMap(name -> code.own(name).stream())
-                .filter(helper -> has(uses, field, use -> true) && visited.add(helper))
+                .filter(helper -> has(uses, field, _ -> true) && visited.add(helper))
                 .toList();
         for (Class<?> helper : helpers) {
             Stream<Member> called = OwnCode.hierarchyOf(helper).stream()

@@ -97,7 +97,7 @@ public final class ValueLoss {
         } else if (isExact() && mayFail(call.kind())) {
             if (isForCaller()) {
                 // On its own thread, a command might get the bytes instead.
-                RunningStates.awaitChanges(level -> true, "a value that its codec would change is encoded");
+                RunningStates.awaitChanges(_ -> true, "a value that its codec would change is encoded");
             }
             throw new Refusal(loss, null);
         } else {

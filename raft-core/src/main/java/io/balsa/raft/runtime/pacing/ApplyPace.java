@@ -159,7 +159,7 @@ public final class ApplyPace {
 
     /** A size probe counts only while commands wait. A follower that keeps up never ends its first probe, which is large. */
     private long backlogEntries() {
-        long window = Math.max(FIRST_WINDOW, Math.min(Integer.MAX_VALUE, affordableWithCommits(0)));
+        long window = Math.clamp(affordableWithCommits(0), FIRST_WINDOW, Integer.MAX_VALUE);
         return Math.max(2 * window, isWindowFull() ? sizeProbe.commands() : catchUpEntries());
     }
 

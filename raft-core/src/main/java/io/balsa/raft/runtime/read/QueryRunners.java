@@ -110,7 +110,7 @@ final class QueryRunners {
     private void startRunner() {
         try {
             threads.executor().execute(this::runSlice);
-        } catch (OutOfMemoryError | RejectedExecutionException e) {
+        } catch (OutOfMemoryError | RejectedExecutionException _) {
             fallback.execute(this::runSlice);
         }
     }
@@ -329,7 +329,7 @@ final class QueryRunners {
             }
             try {
                 TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return false;
             }

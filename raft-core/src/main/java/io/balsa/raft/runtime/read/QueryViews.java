@@ -251,8 +251,8 @@ final class QueryViews {
         }
 
         private boolean serve(View view, QueryRunners.Turn turn) {
-            lease.ifPresent(held -> seams.probe().onLeaseRead(index));
-            return read.serveIf(due -> runOn(view, turn), () -> isValid(view) && !turn.isDisplaced(), index, completer);
+            lease.ifPresent(_ -> seams.probe().onLeaseRead(index));
+            return read.serveIf(_ -> runOn(view, turn), () -> isValid(view) && !turn.isDisplaced(), index, completer);
         }
 
         /** A query may take the exception that stops it for corruption, so such a failure is not reported. */

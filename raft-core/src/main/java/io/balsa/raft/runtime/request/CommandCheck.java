@@ -139,7 +139,7 @@ public final class CommandCheck {
                     && application.isRenewal(ByteBuffer.wrap(proposal.command())
                             .slice(offset, size)
                             .asReadOnlyBuffer());
-        } catch (Throwable e) { // no command may stop the leader
+        } catch (Throwable _) { // no command may stop the leader
             return false;
         } finally {
             ContextLoader.leave(outerLoader);

@@ -46,7 +46,7 @@ public record Completer(Executor executor, Probe probe) {
     private void run(Runnable completion) {
         try {
             executor.execute(completion);
-        } catch (Throwable e) {
+        } catch (Throwable _) {
             // The executor is closed or broken; the future must still complete.
             completion.run();
         }

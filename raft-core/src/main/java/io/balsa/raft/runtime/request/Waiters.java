@@ -15,7 +15,7 @@ public final class Waiters<T> {
     @SuppressWarnings("UndefinedEquals") // created here, and compared by identity
     public synchronized CompletableFuture<T> add() {
         CompletableFuture<T> future = new OwnedFuture<>();
-        var _ = future.whenComplete((value, failure) -> remove(future));
+        var _ = future.whenComplete((_, _) -> remove(future));
         Set<CompletableFuture<T>> all = futures == null ? new LinkedHashSet<>() : futures;
         all.add(future);
         futures = all;

@@ -129,7 +129,7 @@ public final class SnapshotContent {
     public static List<SnapshotFile> files(List<Captured> sections, FileCapture capture, SnapshotFile.Progress progress)
             throws IOException {
         ByteArrayOutputStream library = new ByteArrayOutputStream();
-        write(library, false, sections, out -> {});
+        write(library, false, sections, _ -> {});
         byte[] bytes = library.toByteArray();
         List<SnapshotFile> files = new ArrayList<>();
         files.add(SnapshotFile.copied(LIBRARY_FILE, () -> new ByteArrayInputStream(bytes)));
@@ -185,7 +185,7 @@ public final class SnapshotContent {
             return openStream(stream);
         }
         List<FileManifest.Entry> files = FileManifest.read(stream).entries();
-        if (files.isEmpty() || !files.get(0).name().equals(LIBRARY_FILE)) {
+        if (files.isEmpty() || !files.getFirst().name().equals(LIBRARY_FILE)) {
             throw new IOException("the file set does not begin with " + LIBRARY_FILE);
         }
         InputStream first = new SnapshotFiles(files, stream, SnapshotFiles.Linker.NONE).open(LIBRARY_FILE);

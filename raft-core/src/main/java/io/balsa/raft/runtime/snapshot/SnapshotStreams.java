@@ -105,7 +105,7 @@ public final class SnapshotStreams {
         private boolean verified;
 
         public Input(SnapshotSource source) {
-            this(source, () -> {}, finding -> {});
+            this(source, () -> {}, _ -> {});
         }
 
         /**

@@ -45,8 +45,8 @@ public final class LogTime {
 
     private final Application application;
     private final boolean isUsed;
-    private Consumer<String> warnings = warning -> {};
-    private LongConsumer listener = term -> {};
+    private Consumer<String> warnings = _ -> {};
+    private LongConsumer listener = _ -> {};
     private long now;
     private long term;
     /** The log time at the start of the term. The value is too high if a snapshot or a resume skipped that start. */

@@ -72,8 +72,8 @@ final class LogEvents {
         if (entries.isEmpty()) {
             return new Write(number, 0, -1, writtenTerm, term, nowNanos);
         }
-        long first = entries.get(0).firstIndex();
-        long last = entries.get(entries.size() - 1).lastIndex();
+        long first = entries.getFirst().firstIndex();
+        long last = entries.getLast().lastIndex();
         emitter.emit(new LogEvent.Appending(emitter.origin(), last - first + 1, first, last));
         return new Write(number, first, last, writtenTerm, term, nowNanos);
     }

@@ -20,7 +20,7 @@ public final class StateMeter {
 
     private static final AtomicLong TOTAL_BYTES = new AtomicLong();
 
-    private volatile Consumer<MetricVisitor> metrics = visitor -> {};
+    private volatile Consumer<MetricVisitor> metrics = _ -> {};
     private volatile long heapBytes; // written under the lock
     private boolean isOpen; // guarded by this
 

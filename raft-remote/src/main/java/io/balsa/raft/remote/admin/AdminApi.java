@@ -65,7 +65,7 @@ public final class AdminApi implements Route.Handler {
         }
         try {
             return AdminRoute.of(path).kind().knows(method);
-        } catch (HttpProblem e) {
+        } catch (HttpProblem _) {
             return false;
         }
     }

@@ -87,7 +87,7 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
         if (added.replaces().isPresent()) {
             NodeId old = NodeId.of(added.replaces().getAsLong());
             RaftStatus status = node.status();
-            Optional<Response> refusal = advice().filter(any -> added.voter() && status.isLeader() && ifIndex.isEmpty())
+            Optional<Response> refusal = advice().filter(_ -> added.voter() && status.isLeader() && ifIndex.isEmpty())
                     .flatMap(advice -> advice.refuseReplacement(status.membership(), old, NodeId.of(added.id())));
             if (refusal.isPresent()) {
                 return refusal.get();
@@ -198,8 +198,7 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
             return Refusals.notSelfManaged(node.identity().node());
         }
         boolean pause = kind == AdminRoute.Kind.PAUSE;
-        return await(
-                pause ? admin.pausePolicy() : admin.resumePolicy(), done -> Reply.json(200, Map.of("paused", pause)));
+        return await(pause ? admin.pausePolicy() : admin.resumePolicy(), _ -> Reply.json(200, Map.of("paused", pause)));
     }
 
     private Response transfer() throws IOException {
@@ -235,7 +234,7 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
 
     private Response acceptDivergence() throws IOException {
         AdminJson.readNothing(request.body());
-        return await(node.features().acceptDivergence(), done -> Reply.json(200, Map.of("accepted", true)));
+        return await(node.features().acceptDivergence(), _ -> Reply.json(200, Map.of("accepted", true)));
     }
 
     private Response skip() throws IOException {
@@ -301,7 +300,7 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
                     "this server cannot confirm that it has every acknowledged write ("
                             + (e.getCause() == null ? "timed out" : e.getCause().getMessage())
                             + "); to accept a stale backup, use ?consistency=local or --local");
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new HttpProblem(503, "this server is stopping");
         } finally {

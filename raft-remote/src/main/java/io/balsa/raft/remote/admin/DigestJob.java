@@ -78,7 +78,7 @@ final class DigestJob {
         while (true) {
             try {
                 return capture.get(leaseNanos, TimeUnit.NANOSECONDS);
-            } catch (TimeoutException e) {
+            } catch (TimeoutException _) {
                 if (isUnwanted()) {
                     cancel();
                 }
@@ -125,7 +125,7 @@ final class DigestJob {
         polledNanos = System.nanoTime();
         try {
             return Optional.of(outcome.get(wait.toNanos(), TimeUnit.NANOSECONDS));
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException | TimeoutException _) {
             return Optional.empty();
         }
     }

@@ -58,7 +58,7 @@ final class Digests {
                 forget(key, job);
             }
             return Reply.json(200, job.report(outcome));
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new HttpProblem(503, "this server is stopping");
         }

@@ -62,7 +62,7 @@ final class Downloads {
                     }
                 }
             }
-        } catch (NoSuchFileException | OverlappingFileLockException e) {
+        } catch (NoSuchFileException | OverlappingFileLockException _) {
             // The export is being created or deleted right now.
         }
     }
@@ -123,7 +123,7 @@ final class Downloads {
                 for (Path file : files) {
                     Files.deleteIfExists(file);
                 }
-            } catch (NoSuchFileException e) {
+            } catch (NoSuchFileException _) {
                 return; // closed before
             }
             Files.deleteIfExists(directory.resolve(LOCK));

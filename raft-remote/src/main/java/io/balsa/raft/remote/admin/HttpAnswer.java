@@ -42,7 +42,7 @@ public final class HttpAnswer {
     public String field(String name) {
         try {
             return StrictJson.readObject(body).path(name).asString("");
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return "";
         }
     }

@@ -43,9 +43,9 @@ final class Outcomes {
             return success.respond(future.get(limit.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException e) {
             return failure.apply(e.getCause());
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             return Reply.outcomeUnknown();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Reply.outcomeUnknown();
         } finally {

@@ -50,7 +50,7 @@ public final class OwnOrigin {
         try {
             return ADDRESS.matcher(String.valueOf(URI.create("http://" + host).getHost()))
                     .matches();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

@@ -48,7 +48,7 @@ final class ReplicaSearch {
         JsonNode replica;
         try {
             replica = new HostClient(http, server).group(group);
-        } catch (HttpCallException e) {
+        } catch (HttpCallException _) {
             silent.add(server.toString());
             return;
         }

@@ -30,7 +30,7 @@ public final class ServerUrls {
             return Optional.of(parse(text))
                     .filter(address -> address.getScheme().equals("https")
                             || namedBy.getScheme().equals("http"));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -56,7 +56,7 @@ final class Transfer {
             while (System.nanoTime() - seenNanos < longestStall.toNanos()) {
                 try {
                     return task.get(PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
-                } catch (TimeoutException e) {
+                } catch (TimeoutException _) {
                     if (received.get() > seenBytes) {
                         seenBytes = received.get();
                         seenNanos = System.nanoTime();
@@ -71,7 +71,7 @@ final class Transfer {
                 case Error error -> throw error;
                 case null, default -> throw new IOException(e.getCause());
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new HttpCallException(Outcome.NOT_APPLIED, "the request was interrupted");
         } finally {

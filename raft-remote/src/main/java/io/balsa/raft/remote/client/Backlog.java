@@ -89,7 +89,7 @@ final class Backlog {
     void tick(long nowNanos) {
         if (isPaused && nowNanos - resumeNanos >= 0) {
             isPaused = false;
-            List<Call<Applied>> all = removeIf(call -> true);
+            List<Call<Applied>> all = removeIf(_ -> true);
             all.sort((one, other) -> Long.signum(one.deadlineNanos - other.deadlineNanos));
             calls.addAll(all);
         }

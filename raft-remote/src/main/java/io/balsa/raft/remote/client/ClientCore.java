@@ -65,7 +65,7 @@ public final class ClientCore {
     private final CompletableFuture<Void> callbacksEnded = new CompletableFuture<>();
     private final Executor applicationCallbacks = this::runCallback;
     private @Nullable Thread callbackThread; // during a callback; each thread only looks for itself
-    private final FutureOwner callbackOwner = awaited -> Thread.currentThread().equals(callbackThread);
+    private final FutureOwner callbackOwner = _ -> Thread.currentThread().equals(callbackThread);
 
     /** Whether there have been direct requests, such as a coordinator's renewals. */
     private volatile boolean servesDirect;
@@ -103,7 +103,7 @@ public final class ClientCore {
     /** Applies a command exactly once. Its first attempt carries the follow-up. */
     public CompletableFuture<Applied> proposeAndFollow(int group, byte[] command, FollowUp followUp) {
         CompletableFuture<Applied> result = propose(group, Traffic.COMMANDS, command, followUp, Completion.DIRECT);
-        var _ = result.whenComplete((applied, failure) -> {
+        var _ = result.whenComplete((_, failure) -> {
             if (failure != null) {
                 followUp.end();
             }
@@ -331,7 +331,7 @@ public final class ClientCore {
                 var _ = CompletableFuture.allOf(sessions.values().stream()
                                 .map(GroupSession::end)
                                 .toArray(CompletableFuture<?>[]::new))
-                        .whenComplete((done, failure) -> terminated.complete(null));
+                        .whenComplete((_, _) -> terminated.complete(null));
             });
         }
         return callbacksEnded;

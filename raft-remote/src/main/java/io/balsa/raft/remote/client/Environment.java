@@ -66,7 +66,7 @@ public interface Environment {
         Runnable abort = patience.isEmpty()
                 ? send(endpoint, batch, timeoutNanos, onReplies, onEnd)
                 : sendCommands(endpoint, batch, timeoutNanos, patience.get(), onReplies, onEnd);
-        return new Queries(abort, items -> {});
+        return new Queries(abort, _ -> {});
     }
 
     /**

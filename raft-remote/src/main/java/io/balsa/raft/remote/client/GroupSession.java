@@ -155,7 +155,7 @@ final class GroupSession {
     private static @Nullable SessionAnswer answerOf(byte[] payload) {
         try {
             return SessionAnswer.decode(payload);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return null;
         }
     }
@@ -340,7 +340,7 @@ final class GroupSession {
                 itemOf(new SessionRequest.KeepAlive(open.id, open.sequences.acknowledgedUpTo()), ~open.history),
                 environment.nanoTime() + settings.attemptNanos(),
                 new CompletableFuture<Void>(),
-                result -> {},
+                _ -> {},
                 failure -> {
                     if (failure instanceof RequestRejectedException rejected
                             && rejected.reason() == Reason.DELETED_GROUP) {
@@ -366,13 +366,13 @@ final class GroupSession {
     /** Sends a request whose outcome does not matter. The future completes when it has one. */
     private CompletableFuture<Void> send(Session owner, SessionRequest request) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        Consumer<Object> end = outcome -> done.complete(null);
+        Consumer<Object> end = _ -> done.complete(null);
         long deadlineNanos = environment.nanoTime() + settings.timeoutNanos();
         delivery.submit(itemOf(request, owner.history), deadlineNanos, done, end::accept, end::accept);
         return done;
     }
 
     private void failWaiting(Throwable failure) {
-        waiting.removeIf(call -> true).forEach(call -> call.fail(failure));
+        waiting.removeIf(_ -> true).forEach(call -> call.fail(failure));
     }
 }

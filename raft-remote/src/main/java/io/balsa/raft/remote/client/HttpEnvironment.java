@@ -162,7 +162,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     @Override
     public Runnable send(
             URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
-        return post(endpoint, batch, timeoutNanos, headers -> {}, new Attempt(Exchange.BATCH, onReplies, onEnd));
+        return post(endpoint, batch, timeoutNanos, _ -> {}, new Attempt(Exchange.BATCH, onReplies, onEnd));
     }
 
     @Override
@@ -207,7 +207,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         if (id != null && !running.isWithdrawing) {
             running.isWithdrawing = true;
             String header = new Withdrawal(id, items).encode();
-            Attempt attempt = new Attempt(Exchange.BATCH, replies -> {}, ending -> running.isWithdrawing = false);
+            Attempt attempt = new Attempt(Exchange.BATCH, _ -> {}, _ -> running.isWithdrawing = false);
             var _ = post(
                     endpoint, emptyBatch, timeoutNanos, headers -> headers.add(Withdrawal.HEADER, header), attempt);
         }
@@ -216,7 +216,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     @Override
     public Runnable sendWatches(
             URI endpoint, byte[] watches, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
-        return post(endpoint, watches, timeoutNanos, headers -> {}, new Attempt(Exchange.WATCH, onReplies, onEnd));
+        return post(endpoint, watches, timeoutNanos, _ -> {}, new Attempt(Exchange.WATCH, onReplies, onEnd));
     }
 
     private Runnable post(
@@ -239,8 +239,8 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                             timeoutNanos + requestNanos + TimeUnit.MILLISECONDS.toNanos(attempt.exchange.extraMillis),
                             TimeUnit.NANOSECONDS)
                     .idleTimeout(timeoutNanos, TimeUnit.NANOSECONDS)
-                    .onRequestBegin(begun -> attempt.begun = true)
-                    .onRequestSuccess(sent -> attempt.uploaded = true);
+                    .onRequestBegin(_ -> attempt.begun = true)
+                    .onRequestSuccess(_ -> attempt.uploaded = true);
             request.send(attempt);
             return () -> {
                 var _ = request.abort(new TimeoutException("the endpoint does not reply"));
@@ -406,7 +406,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                         .stringValueOpt()
                         .map(message -> message + " (HTTP " + status + ")")
                         .orElse(fallback);
-            } catch (JacksonException e) {
+            } catch (JacksonException _) {
                 return fallback;
             }
         }

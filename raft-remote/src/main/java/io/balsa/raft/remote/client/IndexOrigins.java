@@ -16,7 +16,7 @@ public final class IndexOrigins {
     private final Map<Integer, Deque<Range>> groups = new HashMap<>(); // the latest range first
 
     synchronized void add(int group, long history, long index) {
-        Deque<Range> ranges = groups.computeIfAbsent(group, id -> new ArrayDeque<>());
+        Deque<Range> ranges = groups.computeIfAbsent(group, _ -> new ArrayDeque<>());
         Range range = ranges.isEmpty() || ranges.getFirst().history != history
                 ? new Range(history, index, index)
                 : ranges.removeFirst();

@@ -242,7 +242,7 @@ final class Link {
         if (batches.isEmpty()) {
             return OptionalLong.empty();
         }
-        long sentNanos = batches.get(0).sentNanos;
+        long sentNanos = batches.getFirst().sentNanos;
         return OptionalLong.of(hasRepliedSince(sentNanos) ? repliedNanos : sentNanos);
     }
 
@@ -332,7 +332,7 @@ final class Link {
     Optional<Flight> nextSpareBatch(long nowNanos) {
         if (batches.size() < MAX_BATCHES
                 || batches.size() >= MAX_BATCHES + SPARE_BATCHES
-                || nowNanos - batches.get(batches.size() - 1).sentNanos < SPARE_AFTER_NANOS) {
+                || nowNanos - batches.getLast().sentNanos < SPARE_AFTER_NANOS) {
             return Optional.empty();
         }
         List<Flow> light = sendable.stream().filter(Flow::isLight).toList();
@@ -391,7 +391,7 @@ final class Link {
         long waitNanos;
         Runnable abort = () -> {};
         final Progress progress = new Progress(address);
-        Consumer<BitSet> withdraw = positions -> {};
+        Consumer<BitSet> withdraw = _ -> {};
         /** Whether the batch was aborted because no caller waits for it. Its ending then says nothing about the endpoint. */
         boolean isAbandoned;
 
@@ -431,7 +431,7 @@ final class Link {
             }
             if (slots.size() == 1 && !followUps.isEmpty()) {
                 // The endpoint holds a lone command's reply back for a moment, which must not delay the flow.
-                Slot lone = Objects.requireNonNull(slots.get(0));
+                Slot lone = Objects.requireNonNull(slots.getFirst());
                 slots.set(0, new Slot(lone.operation, null));
                 onAnswered(lone.share);
             }
@@ -480,7 +480,7 @@ final class Link {
         }
 
         private boolean isLarge() {
-            return !items.isEmpty() && LargeCommands.isLarge(items.get(0));
+            return !items.isEmpty() && LargeCommands.isLarge(items.getFirst());
         }
 
         /** Repeats the withdrawal until the endpoint has replied to those reads. */

@@ -59,7 +59,7 @@ final class Watches {
 
         /** Rounded up by at most an eighth of the period, so that many watches end, and are renewed, together. */
         private long endOfPeriod(long nowNanos) {
-            long periodNanos = Math.max(0, Math.min(RENEW_NANOS, call.deadlineNanos - nowNanos));
+            long periodNanos = Math.clamp(call.deadlineNanos - nowNanos, 0, RENEW_NANOS);
             long stepNanos = Math.max(1, Long.highestOneBit(periodNanos / 8));
             return (nowNanos + periodNanos + stepNanos - 1) & -stepNanos;
         }

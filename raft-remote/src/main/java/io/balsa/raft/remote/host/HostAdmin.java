@@ -47,12 +47,12 @@ public record HostAdmin(RaftHost host) {
         return List.of(
                 groupRoute("create", Set.of("members", "library", "application"), this::create),
                 groupRoute("join", members, (group, body) -> host.join(group, members(body))),
-                groupRoute("restart", Set.of(), (group, body) -> host.restart(group)),
-                groupRoute("delete", Set.of(), (group, body) -> host.delete(group)),
-                groupRoute("destroy", Set.of(), (group, body) -> host.destroy(group)),
-                hostRoute("balance", Set.of(), body -> host.balanceLeaders()),
-                hostRoute("drain", Set.of(), body -> host.drain()),
-                hostRoute("undrain", Set.of(), body -> endDrain()),
+                groupRoute("restart", Set.of(), (group, _) -> host.restart(group)),
+                groupRoute("delete", Set.of(), (group, _) -> host.delete(group)),
+                groupRoute("destroy", Set.of(), (group, _) -> host.destroy(group)),
+                hostRoute("balance", Set.of(), _ -> host.balanceLeaders()),
+                hostRoute("drain", Set.of(), _ -> host.drain()),
+                hostRoute("undrain", Set.of(), _ -> endDrain()),
                 hostRoute(
                         "replace",
                         Set.of("replace", "id", "address"),
@@ -96,7 +96,7 @@ public record HostAdmin(RaftHost host) {
                 throw new HttpProblem(400, "name the group with ?group=N");
             }
             JsonNode body = StrictJson.optionalObject(request.body(), fields);
-            return await(operation.apply(request.group(), body), done -> Map.of("group", request.group()));
+            return await(operation.apply(request.group(), body), _ -> Map.of("group", request.group()));
         });
     }
 
@@ -148,7 +148,7 @@ public record HostAdmin(RaftHost host) {
             return Reply.json(200, json.apply(future.get(WAIT_MINUTES, TimeUnit.MINUTES)));
         } catch (ExecutionException e) {
             return failed(Objects.requireNonNullElse(e.getCause(), e));
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             return Reply.outcomeUnknown();
         } finally {
             future.cancel(false);

@@ -28,7 +28,7 @@ public record HostGroups(RaftHost host) implements Groups {
     public Optional<RaftNode> find(int group) {
         try {
             return Optional.of(host.group(group));
-        } catch (GroupException | NodeStoppedException e) {
+        } catch (GroupException | NodeStoppedException _) {
             return Optional.empty();
         }
     }
@@ -48,7 +48,7 @@ public record HostGroups(RaftHost host) implements Groups {
     void requireStarted() {
         try {
             var _ = host.group(-1);
-        } catch (GroupException running) {
+        } catch (GroupException _) {
             return;
         } catch (NodeStoppedException e) {
             boolean hasNotEnded = host.terminated().cancel(false); // cancels only this caller's future

@@ -140,8 +140,8 @@ public final class HostReports {
                 new TreeMap<>(Comparator.comparingInt(Levels::library).thenComparingInt(Levels::application));
         statuses.forEach((id, status) -> groups.find(id)
                 .flatMap(RaftNode::levels)
-                .ifPresent(levels -> replicas.computeIfAbsent(levels, any -> new ArrayList<>())
-                        .add(status)));
+                .ifPresent(levels ->
+                        replicas.computeIfAbsent(levels, _ -> new ArrayList<>()).add(status)));
         List<Map<String, Object>> list = new ArrayList<>();
         replicas.forEach((levels, same) -> {
             Map<String, Object> json = AdminJson.levels(levels);
@@ -158,7 +158,7 @@ public final class HostReports {
         int from = number(request, "from", 0, Integer.MAX_VALUE).orElse(0);
         int limit = number(request, "limit", 1, MAX_ROWS).orElse(DEFAULT_ROWS);
         Predicate<Integer> wanted = switch (request.parameter("only").orElse("all")) {
-            case "all" -> id -> true;
+            case "all" -> _ -> true;
             case "leaders" ->
                 id -> groups.find(id).filter(node -> node.status().isLeader()).isPresent();
             case "problems" ->

@@ -236,7 +236,7 @@ public final class AccessControl {
             try {
                 String userAndPassword = new String(Base64.getDecoder().decode(parts[1]), UTF_8);
                 return userAndPassword.substring(userAndPassword.indexOf(':') + 1);
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return "";
             }
         }
@@ -285,7 +285,7 @@ public final class AccessControl {
         private final Map<String, Grant> unquotedCertificates = new HashMap<>();
 
         private final Set<Right> anonymous = EnumSet.noneOf(Right.class);
-        private Rule rule = (caller, right, group) -> true;
+        private Rule rule = (_, _, _) -> true;
         private UnaryOperator<Rule> permits = UnaryOperator.identity();
 
         private Builder() {}

@@ -31,7 +31,7 @@ public record Limits(int maxRequestBytes, int maxBufferedBytes, int maxConcurren
      */
     public static Limits defaults() {
         long heapBytes = Runtime.getRuntime().maxMemory();
-        return new Limits(4 << 20, (int) Math.max(8 << 20, Math.min(256 << 20, heapBytes / 16)), (int)
-                Math.max(256, Math.min(2048, heapBytes >> 18)));
+        return new Limits(
+                4 << 20, Math.clamp(heapBytes / 16, 8 << 20, 256 << 20), Math.clamp(heapBytes >> 18, 256, 2048));
     }
 }

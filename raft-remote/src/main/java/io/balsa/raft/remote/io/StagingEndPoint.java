@@ -56,7 +56,7 @@ public class StagingEndPoint extends SocketChannelEndPoint {
             int count = getChannel().read(staging.limit(Math.min(BUFFER_BYTES, buffer.remaining())));
             buffer.put(staging.flip());
             return count;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return -1; // as in Jetty, a reset ends the input
         } finally {
             BufferUtil.flipToFlush(buffer, start);

@@ -47,7 +47,7 @@ final class Browser implements Response.Body {
             while (!ended) {
                 writeNext(out);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -90,7 +90,7 @@ final class Browser implements Response.Body {
     void awaitEnd(long deadlineNanos) {
         try {
             closed.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

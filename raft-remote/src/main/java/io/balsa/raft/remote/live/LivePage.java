@@ -74,7 +74,7 @@ public final class LivePage implements HttpHandler {
                 () -> {
                     try (http) {
                         response.sendTo(new JdkExchange(http));
-                    } catch (IOException e) {
+                    } catch (IOException _) {
                         // the browser has gone
                     }
                 },
@@ -107,7 +107,7 @@ public final class LivePage implements HttpHandler {
             if (order.isObject()) {
                 return order;
             }
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             // answered like other things that are no order
         }
         throw new Controls.RefusedException(

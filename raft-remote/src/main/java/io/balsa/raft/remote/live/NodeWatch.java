@@ -146,7 +146,7 @@ public final class NodeWatch implements AutoCloseable {
             if (timer.awaitTermination(1, TimeUnit.SECONDS)) {
                 endDetails();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         events.close();

@@ -100,7 +100,7 @@ final class PeerWatch implements AutoCloseable {
             } else {
                 putProgress(json, member);
             }
-        } catch (IllegalArgumentException e) { // the JDK cannot dial the peer's address
+        } catch (IllegalArgumentException _) { // the JDK cannot dial the peer's address
             putProgress(json, member);
         }
         return json;

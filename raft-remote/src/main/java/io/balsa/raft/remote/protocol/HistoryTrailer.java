@@ -36,10 +36,10 @@ final class HistoryTrailer {
 
     /** The items with their history ids. A last item that {@link #append} cannot have written is an ordinary one. */
     static List<Item> apply(List<Item> received) {
-        if (received.isEmpty() || !mayBeTrailer(received.get(received.size() - 1))) {
+        if (received.isEmpty() || !mayBeTrailer(received.getLast())) {
             return received;
         }
-        byte[] payload = received.get(received.size() - 1).payload();
+        byte[] payload = received.getLast().payload();
         List<Item> items = new ArrayList<>(received.subList(0, received.size() - 1));
         int previous = -1;
         for (ByteBuffer in = ByteBuffer.wrap(payload).position(1); in.hasRemaining(); ) {

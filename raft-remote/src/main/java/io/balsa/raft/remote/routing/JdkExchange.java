@@ -64,7 +64,7 @@ public record JdkExchange(HttpExchange exchange) implements Exchange {
             return exchange instanceof HttpsExchange secure
                     ? Optional.of((X509Certificate) secure.getSSLSession().getPeerCertificates()[0])
                     : Optional.empty();
-        } catch (SSLPeerUnverifiedException e) {
+        } catch (SSLPeerUnverifiedException _) {
             return Optional.empty();
         }
     }

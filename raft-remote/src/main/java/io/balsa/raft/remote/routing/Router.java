@@ -43,7 +43,7 @@ public final class Router implements HttpHandler {
     public static final String REFUSED = "Balsa-Refused";
 
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
-    private static final Caller UNIDENTIFIED = new Caller(Caller.ANONYMOUS, Set.of(), (caller, right, group) -> false);
+    private static final Caller UNIDENTIFIED = new Caller(Caller.ANONYMOUS, Set.of(), (_, _, _) -> false);
     private static final long UPLOAD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** Bodies up to this size are bounded by the request slots alone, so admin calls pass while batches are refused. */
@@ -155,7 +155,7 @@ public final class Router implements HttpHandler {
     }
 
     private static void authorize(Caller caller, Route route, int group) {
-        AccessControl.Rule rule = route.scope() == Route.Scope.ANY_GROUPS ? (name, right, id) -> true : caller.rule();
+        AccessControl.Rule rule = route.scope() == Route.Scope.ANY_GROUPS ? (_, _, _) -> true : caller.rule();
         new Caller(caller.name(), caller.rights(), rule).require(route.rights(), group);
     }
 
@@ -201,7 +201,7 @@ public final class Router implements HttpHandler {
                     /* allowBadPercent= */ false,
                     /* allowBadUtf8= */ false,
                     /* allowTruncatedUtf8= */ false);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new HttpProblem(400, "the query is not percent-encoded UTF-8");
         }
         return parameters;
@@ -356,7 +356,7 @@ public final class Router implements HttpHandler {
             return route.handler().handle(request);
         } catch (HttpProblem problem) {
             return problem.response();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the server is stopping");
         } catch (IOException | RuntimeException e) {

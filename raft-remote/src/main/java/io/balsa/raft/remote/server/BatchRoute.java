@@ -137,7 +137,7 @@ public final class BatchRoute {
             return request.header(header)
                     .map(millis -> TimeUnit.MILLISECONDS.toNanos(Math.max(-1, Long.parseLong(millis))))
                     .map(nanos -> Math.min(nanos, Patience.UNLIMITED_NANOS));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             throw new HttpProblem(400, header + " must be a whole number of milliseconds");
         }
     }

@@ -76,7 +76,7 @@ final class FollowUps {
         try {
             RaftNode node = groups.node(group);
             return caller.may(Right.READ, group) && node.status().isLeader() ? Optional.of(node) : Optional.empty();
-        } catch (RuntimeException e) { // the command meets the same failure, and reports it
+        } catch (RuntimeException _) { // the command meets the same failure, and reports it
             return Optional.empty();
         }
     }

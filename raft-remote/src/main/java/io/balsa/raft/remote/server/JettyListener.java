@@ -210,7 +210,7 @@ public final class JettyListener implements AutoCloseable {
 
         @Override
         public boolean handle(Request request, Response response, Callback callback) {
-            request.addIdleTimeoutListener(timeout -> false); // a handler may wait; stalled reads and writes still fail
+            request.addIdleTimeoutListener(_ -> false); // a handler may wait; stalled reads and writes still fail
             try {
                 serve(new JettyExchange(request, response));
                 callback.succeeded();

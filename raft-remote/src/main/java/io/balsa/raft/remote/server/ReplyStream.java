@@ -57,7 +57,7 @@ abstract sealed class ReplyStream permits BatchStream, WatchStream {
                 out.flush();
                 out.write(Reply.encode(next()));
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the server is stopping");
         }

@@ -27,7 +27,7 @@ final class SlowBatches {
         Withdrawal withdrawal;
         try {
             withdrawal = Withdrawal.decode(header);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new HttpProblem(400, Withdrawal.HEADER + " must be a batch's id, a space and a hexadecimal bitmap");
         }
         RunningBatch running = byId.get(withdrawal.batchId());

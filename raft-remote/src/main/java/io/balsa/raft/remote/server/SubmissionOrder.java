@@ -44,7 +44,7 @@ final class SubmissionOrder {
                                     instanceof SessionRequest.Command command
                     ? command.sequence()
                     : 0;
-        } catch (IllegalArgumentException e) { // submitting the item reports it
+        } catch (IllegalArgumentException _) { // submitting the item reports it
             return 0;
         }
     }

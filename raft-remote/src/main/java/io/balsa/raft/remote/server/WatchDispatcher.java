@@ -68,7 +68,7 @@ public final class WatchDispatcher implements AutoCloseable {
         }
         Set<Integer> groupsSeen = new HashSet<>();
         RunningBatch started =
-                dispatcher.start(watches.batch(), caller, Optional.empty(), (running, index, item, node, wakeups) -> {
+                dispatcher.start(watches.batch(), caller, Optional.empty(), (running, index, item, node, _) -> {
                     if (groupsSeen.add(item.group())) {
                         leaderOf(node).ifPresent(address -> running.advise(Reply.of(index, Status.LEADER, address)));
                     }
@@ -101,7 +101,7 @@ public final class WatchDispatcher implements AutoCloseable {
     private Optional<String> leaderOf(RaftNode node) {
         RaftStatus status = node.status();
         return status.leader()
-                .filter(leader -> !status.isLeader())
+                .filter(_ -> !status.isLeader())
                 .map(leader -> groups.clientAddresses().known().get(leader.id()));
     }
 

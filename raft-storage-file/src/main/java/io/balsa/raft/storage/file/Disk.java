@@ -31,7 +31,7 @@ public interface Disk {
      * it within this directory, by prefixing file names with {@code name} and a dot.
      */
     default Disk directory(String name) {
-        return new PrefixedDisk(this, name + ".", failure -> {});
+        return new PrefixedDisk(this, name + ".", _ -> {});
     }
 
     /**

@@ -68,7 +68,7 @@ final class HostRestore {
      */
     private int countRestored(SharedStore store) {
         int restored = 0;
-        for (int group : store.catalog.groups(any -> true)) {
+        for (int group : store.catalog.groups(_ -> true)) {
             SnapshotInfo snapshot = snapshots.get(group);
             if (snapshot == null || !store.catalog.entry(group).isLive()) {
                 throw conflictingStore("it has or had a group " + group);
@@ -92,7 +92,7 @@ final class HostRestore {
         return state.last().index() == snapshot.index() + 1
                 && state.memberships().size() == 1
                 && Arrays.equals(
-                        state.memberships().get(0).data(), OfflineStore.forcedEntry(soleVoter, state.identity()));
+                        state.memberships().getFirst().data(), OfflineStore.forcedEntry(soleVoter, state.identity()));
     }
 
     private void restore(SharedStore store, int group, SnapshotInfo snapshot, OfflineStore.GroupContents contents)

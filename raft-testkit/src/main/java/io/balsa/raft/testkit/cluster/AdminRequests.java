@@ -155,7 +155,7 @@ final class AdminRequests {
                 String.join(" and ", descriptions) + (conditional ? ", if the membership index is still " + index : ""),
                 direct
                         ? node -> DirectCalls.send(
-                                node.membership(), intended.change().steps().get(0), status.membership())
+                                node.membership(), intended.change().steps().getFirst(), status.membership())
                         : new AdminRequest.ChangeCall(
                                 conditional ? intended.change().onlyIfAt(index) : intended.change()),
                 target,
@@ -255,7 +255,7 @@ final class AdminRequests {
         Optional<NodeId> witness = intended.voters().stream()
                 .filter(id -> serverOf(id).isWitness() && intended.wasMember(id))
                 .findFirst()
-                .filter(id -> draws.nextBoolean());
+                .filter(_ -> draws.nextBoolean());
         witness.ifPresent(id -> {
             intended.remove(id);
             step.descriptions.add("remove " + id);

@@ -197,7 +197,7 @@ final class AdminResultChecks {
                                     + tracker.committedAt(snapshot.index()));
                 }
             }
-            default -> {}
+            case null, default -> {}
         }
     }
 

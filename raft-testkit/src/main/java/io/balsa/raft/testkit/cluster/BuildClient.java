@@ -44,7 +44,7 @@ final class BuildClient {
     }
 
     void start() {
-        start(server -> true);
+        start(_ -> true);
     }
 
     /** Starts, and skips the requests for servers that do not match at their time. */

@@ -451,7 +451,7 @@ public final class ClusterRun {
     private boolean step() {
         try {
             return world.step();
-        } catch (SimulatedDisk.PowerCut cut) {
+        } catch (SimulatedDisk.PowerCut _) {
             nemesis.supervisor().onPowerCut();
             return true;
         }

@@ -186,7 +186,7 @@ final class DataIntegrity {
 
     /** Whether the cluster could make progress with this membership. */
     boolean canProgressWith(Membership target) {
-        return isQuorum(target, server -> true);
+        return isQuorum(target, _ -> true);
     }
 
     /** Whether one more stopped voter would cost the cluster its quorum. */

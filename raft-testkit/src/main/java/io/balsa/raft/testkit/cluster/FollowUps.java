@@ -54,7 +54,7 @@ final class FollowUps {
         Draws draws = Draws.stream(adminAction.seed(), "follow-up");
         List<Member> addedVoters = newVoters(change);
         if (!addedVoters.isEmpty() && draws.chance(0.3)) {
-            NodeId added = addedVoters.get(0).id();
+            NodeId added = addedVoters.getFirst().id();
             if (mayPartition && recipient.leads()) {
                 nemesis.isolate(server(added), draws.between(SECOND, 4 * SECOND));
             }
@@ -157,7 +157,7 @@ final class FollowUps {
         world.log("operator", () -> "asks " + server + " to " + description);
         server.onOperatorRequest(change);
         CompletableFuture<Membership> reply = node.get().membership().ensure(change);
-        AdminRequest request = AdminRequest.of(description, ignored -> reply, target, Set.of(), /* isLegal= */ true);
+        AdminRequest request = AdminRequest.of(description, _ -> reply, target, Set.of(), /* isLegal= */ true);
         resultChecks.send(request, server, node.get(), succeeded -> {
             if (succeeded) {
                 check(change, reply.join(), committedIndex, wiped);

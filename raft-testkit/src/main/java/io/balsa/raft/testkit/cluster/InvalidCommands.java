@@ -96,7 +96,7 @@ final class InvalidCommands {
                                         /* acknowledgedUpTo= */ 0,
                                         ByteBuffer.wrap(command))
                                 .encode());
-        var _ = result.whenComplete((Object done, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {
+        var _ = result.whenComplete((Object _, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {
             if (failure != null) {
                 ledger.onFailed(command, failure);
                 if (Ledger.raftException(failure).orElseThrow() instanceof ProposalRefusedException refused

@@ -32,7 +32,7 @@ final class LateSnapshots {
 
     void onSent(Message message) {
         if (message instanceof InstallSnapshot chunk && chunk.data().size() > 0) {
-            NavigableMap<Long, InstallSnapshot> chunks = transfers.computeIfAbsent(chunk.to(), id -> new TreeMap<>());
+            NavigableMap<Long, InstallSnapshot> chunks = transfers.computeIfAbsent(chunk.to(), _ -> new TreeMap<>());
             chunks.values()
                     .removeIf(earlier ->
                             earlier.snapshot().index() != chunk.snapshot().index());

@@ -91,7 +91,7 @@ final class LevelRollout {
     private void continueActivation() {
         List<SimulatedServer> old = outdated();
         if (!old.isEmpty()) {
-            run.nemesis().crash(old.get(0), draws.between(0, RETRY_NANOS), draws);
+            run.nemesis().crash(old.getFirst(), draws.between(0, RETRY_NANOS), draws);
         } else if (!active) {
             run.nemesis().leader().flatMap(SimulatedServer::node).ifPresent(leader -> {
                 var _ = leader.features().activate(target).thenRun(() -> {

@@ -157,7 +157,7 @@ final class LivenessPhase {
      */
     private void isolateSurvivors() {
         boolean canSend = mayKeepSending();
-        Cut cut = new Cut(canSend ? Fault.DEAFNESS : Fault.SPLIT, survivors.get(0)::leads);
+        Cut cut = new Cut(canSend ? Fault.DEAFNESS : Fault.SPLIT, survivors.getFirst()::leads);
         for (SimulatedServer server : run.servers()) {
             boolean isSurvivor = survivors.contains(server);
             if (!isSurvivor && server.isUp() && draws.nextBoolean()) {

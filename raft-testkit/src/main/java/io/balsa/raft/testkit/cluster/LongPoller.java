@@ -52,7 +52,7 @@ final class LongPoller {
                 }
             });
         }
-        var _ = sent.handle((answer, failure) ->
+        var _ = sent.handle((_, failure) ->
                 run.world().in(draws.logUniform(failure == null ? 1_000 : 50_000_000, 300_000_000), this::poll));
     }
 

@@ -59,7 +59,7 @@ final class MembershipTracker {
     }
 
     private Log log(NodeId id) {
-        return logs.computeIfAbsent(id, absent -> new Log());
+        return logs.computeIfAbsent(id, _ -> new Log());
     }
 
     // --- events ---
@@ -130,7 +130,7 @@ final class MembershipTracker {
             Membership membership = Membership.decode(run.copyOfPayload(index));
             log.memberships.put(index, membership);
             if (index > commitIndex) {
-                List<Membership> known = uncommitted.computeIfAbsent(index, absent -> new ArrayList<>());
+                List<Membership> known = uncommitted.computeIfAbsent(index, _ -> new ArrayList<>());
                 if (!known.contains(membership)) {
                     known.add(membership);
                 }

@@ -46,7 +46,7 @@ final class Nemesis {
     private Optional<SelfManagement> selfManagement = Optional.empty();
     private int scheduledFaults;
     private boolean ended;
-    private BiConsumer<SimulatedServer, Draws> flood = (server, faultDraws) -> {};
+    private BiConsumer<SimulatedServer, Draws> flood = (_, _) -> {};
 
     Nemesis(
             World world,

@@ -185,7 +185,7 @@ final class Operator {
 
     private void run(AdminAction adminAction) {
         if (adminAction.kind().needsPolicy()) {
-            selfManagement.filter(cluster -> !ended).ifPresent(cluster -> cluster.operator.run(adminAction));
+            selfManagement.filter(_ -> !ended).ifPresent(cluster -> cluster.operator.run(adminAction));
             return;
         }
         Optional<SimulatedServer> recipient = adminAction.target() == AdminAction.LEADER
@@ -215,7 +215,7 @@ final class Operator {
             if (succeeded) {
                 stopRemovedServers(request);
                 selfManagement
-                        .filter(cluster -> adminAction.kind() == ActionKind.TRANSFER)
+                        .filter(_ -> adminAction.kind() == ActionKind.TRANSFER)
                         .ifPresent(cluster -> cluster.count(PolicyCounter.TRANSFER));
             }
         });
@@ -239,13 +239,13 @@ final class Operator {
         long outageNanos = draws.between(3 * SECOND, 8 * SECOND);
         nemesis.isolate(
                 servers.get((int) staying.get(draws.nextInt(staying.size())).value() - 1), outageNanos);
-        long newVoter = joining.get(0).value();
+        long newVoter = joining.getFirst().value();
         AdminRequest transfer =
                 AdminRequest.plain("transfer leadership to " + newVoter, node -> node.transferLeadership(newVoter));
         world.in(
                 outageNanos - SECOND,
                 () -> nemesis.leader()
-                        .filter(leader -> !ended)
+                        .filter(_ -> !ended)
                         .ifPresent(leader -> send(
                                 adminAction, transfer, leader, leader.node().orElseThrow())));
     }

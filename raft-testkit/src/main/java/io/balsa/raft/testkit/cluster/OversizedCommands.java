@@ -87,7 +87,7 @@ final class OversizedCommands {
                 .filter(leader -> leader.equals(server) || plan.config().forwardProposals())
                 .flatMap(SimulatedServer::node)
                 .filter(leader -> leader.status().membership().contains(server.id()))
-                .flatMap(leader -> server.node());
+                .flatMap(_ -> server.node());
     }
 
     private CompletableFuture<Applied> proposeLargest(RaftNode node) {

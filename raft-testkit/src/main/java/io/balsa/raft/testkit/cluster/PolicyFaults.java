@@ -40,7 +40,7 @@ final class PolicyFaults {
 
     /** Starts the servers in random order, except the last, which an operator may add although it never runs. */
     void startServers() {
-        supervisor.integrity().onLost(cluster.servers.get(cluster.servers.size() - 1).simulated);
+        supervisor.integrity().onLost(cluster.servers.getLast().simulated);
         // In some runs, an initial member starts only when the others have stopped listening for nodes with data.
         long lateNanos = draws.chance(0.1) ? cluster.profile.extraListeningNanos() + 12 * timeoutNanos : 0;
         for (ManagedServer server : cluster.servers) {

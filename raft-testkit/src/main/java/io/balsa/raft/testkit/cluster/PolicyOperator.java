@@ -96,7 +96,7 @@ final class PolicyOperator {
                 .withRemainingSteps(change)
                 .target();
         AdminRequest request =
-                AdminRequest.of("apply " + change.steps(), node -> reply, target, Set.of(), /* isLegal= */ true);
+                AdminRequest.of("apply " + change.steps(), _ -> reply, target, Set.of(), /* isLegal= */ true);
         run.operator().send(action, request, leader.simulated, leader.node());
         return reply;
     }
@@ -123,7 +123,7 @@ final class PolicyOperator {
     void resume() {
         switchPolicy("resume", leader -> {
             cluster.rules.onResumeRequested();
-            return leader.node().membership().resumePolicy().whenComplete((done, failure) -> {
+            return leader.node().membership().resumePolicy().whenComplete((_, failure) -> {
                 mayBePaused &= failure != null && !(run.network().isFaultFree() && lacksLevel(failure));
             });
         });
@@ -137,11 +137,11 @@ final class PolicyOperator {
 
     /** Pauses or resumes the policy. Only one call is pending at a time, so the last acknowledged call determines whether the policy runs. */
     private void switchPolicy(String what, Function<ManagedServer, CompletableFuture<Void>> call) {
-        anyLeader().filter(leader -> !isSwitching.getAsBoolean()).ifPresent(leader -> {
+        anyLeader().filter(_ -> !isSwitching.getAsBoolean()).ifPresent(leader -> {
             cluster.world.log("operator", () -> "asks " + leader + " to " + what);
             ManagedProcess process = leader.process();
             CompletableFuture<Void> result = call.apply(leader)
-                    .whenComplete((done, failure) ->
+                    .whenComplete((_, failure) ->
                             cluster.world.log("operator", () -> what + (failure == null ? " done" : ": " + failure)));
             isSwitching =
                     () -> !result.isDone() && leader.isUp() && leader.process().equals(process);

@@ -25,10 +25,10 @@ final class PolicyRules {
     private static final int REPLIES_OF_A_MEMBER = 24;
 
     /** Called when a leader bootstraps. */
-    Consumer<ManagedServer> afterBootstrap = leader -> {};
+    Consumer<ManagedServer> afterBootstrap = _ -> {};
 
     /** Called when the policy has appended a joint membership. */
-    Consumer<ManagedServer> afterJointChange = leader -> {};
+    Consumer<ManagedServer> afterJointChange = _ -> {};
 
     private final SelfManagement cluster;
     private final Set<MembershipChange> operatorChanges = Collections.newSetFromMap(new IdentityHashMap<>());

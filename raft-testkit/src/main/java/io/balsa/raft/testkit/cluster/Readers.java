@@ -66,7 +66,7 @@ final class Readers {
 
     /** Reads wherever the clients send their requests, until the faults end. */
     void readPeriodically() {
-        List<SimulatedServer> targets = run.clients().get(0).activeTargets();
+        List<SimulatedServer> targets = run.clients().getFirst().activeTargets();
         if (!targets.isEmpty()) {
             List<SimulatedServer> leaders =
                     targets.stream().filter(SimulatedServer::leads).toList();
@@ -162,7 +162,7 @@ final class Readers {
 
     /** Empty unless the server's node has started and is running. */
     private Optional<Incarnation> of(SimulatedServer server) {
-        return server.node().filter(node -> !server.isStarting()).map(node -> {
+        return server.node().filter(_ -> !server.isStarting()).map(node -> {
             Incarnation known = latest.get(server);
             if (known == null || !known.node.equals(node)) {
                 known = new Incarnation(node, new Reader(group, node, server.queryThreads(), draws));

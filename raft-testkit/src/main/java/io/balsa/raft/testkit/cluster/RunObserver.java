@@ -199,7 +199,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
 
     /** The server's storage begins to receive a snapshot. */
     void onSnapshotBegins(SimulatedServer server) {
-        witnesses.filter(own -> server.isWitness()).ifPresent(own -> own.onMarkerBegins(server));
+        witnesses.filter(_ -> server.isWitness()).ifPresent(own -> own.onMarkerBegins(server));
     }
 
     /** The state machine is being captured for a snapshot. */

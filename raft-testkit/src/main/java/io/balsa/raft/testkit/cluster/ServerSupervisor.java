@@ -38,9 +38,9 @@ final class ServerSupervisor {
     private final long[] downNanos; // by server: the length of its next outage
     private Optional<Violation> violation = Optional.empty();
     private Runnable onCrash = () -> {};
-    private Consumer<SimulatedServer> onWipe = server -> {};
-    private IntConsumer onProcessExit = server -> {};
-    private Predicate<SimulatedServer> mayStop = server -> false;
+    private Consumer<SimulatedServer> onWipe = _ -> {};
+    private IntConsumer onProcessExit = _ -> {};
+    private Predicate<SimulatedServer> mayStop = _ -> false;
     private int crashes;
     private boolean faultsEnded;
 

@@ -205,7 +205,7 @@ final class SettlingPhase {
     }
 
     private static boolean isOverloaded(CompletableFuture<Applied> write) {
-        return write.handle((applied, failure) -> failure != null
+        return write.handle((_, failure) -> failure != null
                         && failure.getCause() instanceof ProposalRefusedException refused
                         && refused.reason() == ProposalRefusedException.Reason.OVERLOADED)
                 .getNow(false);

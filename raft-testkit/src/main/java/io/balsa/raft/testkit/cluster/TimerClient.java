@@ -38,7 +38,7 @@ final class TimerClient {
     }
 
     private void act() {
-        if (run.clients().get(0).activeTargets().isEmpty()) {
+        if (run.clients().getFirst().activeTargets().isEmpty()) {
             return; // in a quiet tail, only deadlines make the leader append
         }
         SimulatedServer any = run.servers().get(draws.nextInt(run.servers().size()));
@@ -60,7 +60,7 @@ final class TimerClient {
     private void forgeTime(RaftNode node) {
         try {
             var _ = node.sessions().propose(TimeEntries.encode(FORGED_MILLIS));
-        } catch (IllegalArgumentException refusal) {
+        } catch (IllegalArgumentException _) {
             run.coverage().count(Counter.FORGED_TIME_REFUSED);
         }
     }

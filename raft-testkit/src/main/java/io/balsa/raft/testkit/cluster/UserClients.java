@@ -52,7 +52,7 @@ final class UserClients implements ClientRun {
     private void await(Supplier<CompletableFuture<?>> check) {
         CompletableFuture<@Nullable Throwable> outcome = new CompletableFuture<>();
         schedule(Duration.ZERO, () -> {
-            var _ = check.get().handle((result, failure) -> outcome.complete(failure));
+            var _ = check.get().handle((_, failure) -> outcome.complete(failure));
         });
         if (!run.advanceUntil(outcome::isDone, CHECK_TIMEOUT.toNanos())) {
             throw UserFault.ofClient(

@@ -171,7 +171,7 @@ final class UserProcess implements ClientProcess {
      * built-in clients are stopped, because the run then checks an idle cluster.
      */
     private Optional<RaftNode> pickNode() {
-        List<SimulatedServer> servers = run.clients().get(0).activeTargets();
+        List<SimulatedServer> servers = run.clients().getFirst().activeTargets();
         List<SimulatedServer> leaders =
                 servers.stream().filter(SimulatedServer::leads).toList();
         List<SimulatedServer> choices = leaders.isEmpty() || draws.chance(0.3)

@@ -71,7 +71,7 @@ final class WatchConnection implements ServiceChannel {
 
     @Override
     public CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query) {
-        return send(route.get(), query, node -> node.query(policy, query), answer -> true);
+        return send(route.get(), query, node -> node.query(policy, query), _ -> true);
     }
 
     @Override
@@ -98,7 +98,7 @@ final class WatchConnection implements ServiceChannel {
         long minIndex = registers.minWatchedIndex();
         Call sent = new Call(server, node.get(), request.apply(node.get()), new CompletableFuture<>());
         call = sent;
-        var _ = sent.reply.handle((answer, failure) -> sent.request.cancel(false));
+        var _ = sent.reply.handle((_, _) -> sent.request.cancel(false));
         var unusedToo = sent.request.whenComplete((answer, failure) -> registers
                 .ledger()
                 .runRecordingViolation(() -> {

@@ -89,7 +89,7 @@ final class CompactionChecks {
         long base = state.base().index();
         Expect.that(base <= 25, "The log begins after " + base + ", but was compacted up to 25 only.");
         Expect.equal(state.base(), positionOf(base), "the log's base");
-        Expect.equal(state.termStarts().get(0), positionOf(base + 1), "the start of the first remaining term");
+        Expect.equal(state.termStarts().getFirst(), positionOf(base + 1), "the start of the first remaining term");
         Expect.equal(state.memberships(), entries(membershipEntry), "the memberships");
         Expect.equal(state.snapshot().orElseThrow().last(), positionOf(30), "the end of the snapshot");
     }

@@ -116,7 +116,7 @@ final class CrashChecks {
     private static void syncedTermAndVoteSurvive(WriteHistory history, StorageFixture fixture, StoredState found) {
         Expect.that(
                 history.hardStatesSinceSync().contains(found.hardState()),
-                "Synced " + history.hardStatesSinceSync().get(0) + ", but found " + found.hardState() + ".");
+                "Synced " + history.hardStatesSinceSync().getFirst() + ", but found " + found.hardState() + ".");
     }
 
     private static void termAndVoteChangeTogether(WriteHistory history, StorageFixture fixture, StoredState found) {
@@ -140,7 +140,7 @@ final class CrashChecks {
 
     private static void syncedTruncationsSurvive(WriteHistory history, StorageFixture fixture, StoredState found) {
         List<LogEntry> entries = fixture.entriesOf(found);
-        List<LogEntry> synced = history.logsSinceSync().get(0);
+        List<LogEntry> synced = history.logsSinceSync().getFirst();
         for (LogEntry entry : entries) {
             boolean known = history.logsSinceSync().stream().anyMatch(log -> log.contains(entry));
             Expect.that(known, entry + " was recovered, although it was truncated from the synced log " + synced + ".");

@@ -213,7 +213,7 @@ public final class DatabaseConformance {
             target.machine().restore(new InterruptedInput(snapshot, () -> {
                 throw new IOException("injected read error");
             }));
-        } catch (IOException | RuntimeException expected) {
+        } catch (IOException | RuntimeException _) {
             target.close();
             target.checkCrash();
             return;
@@ -255,8 +255,7 @@ public final class DatabaseConformance {
         var replica = fixture.replicaAt(1);
         NoLevel.run(() -> {
             try (DurableStateMachine second = replica.secondMachine()) {
-                Expect.refusal(
-                        RuntimeException.class, "Opening a database in use", () -> second.open((key, value) -> {}));
+                Expect.refusal(RuntimeException.class, "Opening a database in use", () -> second.open((_, _) -> {}));
             }
         });
         replica.advanceTo(2);

@@ -167,7 +167,7 @@ final class DiskSpaceChecks {
         fixture.store().leaveRoom(freeBytes);
         try {
             fixture.storage().installSnapshot(snapshot);
-        } catch (StorageFullException e) {
+        } catch (StorageFullException _) {
             Expect.equal(fixture.entriesFrom(1), before, "the entries after a refused installation");
             fixture.storage().sync();
             fixture.store().leaveRoom(Long.MAX_VALUE);

@@ -178,7 +178,7 @@ final class FailureChecks {
         try {
             fixture.append(run);
             return true;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return false;
         }
     }

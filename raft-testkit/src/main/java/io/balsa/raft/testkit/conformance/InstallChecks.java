@@ -155,7 +155,7 @@ final class InstallChecks {
         fixture.append(run(101, 3, "next"));
         try {
             fixture.install(at(50, 2), "late");
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // The storage may discard the older snapshot on commit, and then has nothing to install.
         }
         Expect.equal(fixture.entriesFrom(101), entries(run(101, 3, "next")), "the entries");

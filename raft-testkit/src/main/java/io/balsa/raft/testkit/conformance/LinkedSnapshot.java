@@ -59,7 +59,7 @@ final class LinkedSnapshot {
     void checkUnchanged() throws IOException {
         for (FileManifest.Entry entry : entries) {
             FileManifest.Entry now =
-                    SnapshotFile.copied(directory.resolve(entry.name())).scan(block -> {});
+                    SnapshotFile.copied(directory.resolve(entry.name())).scan(_ -> {});
             Expect.that(now.equals(entry), entry.name() + " was modified after it was linked; copy it instead.");
         }
     }

@@ -102,7 +102,7 @@ final class ReadChecks {
         for (int from = 1; from <= 4; from++) {
             List<EntryRun> read = fixture.storage().read(from, 4, 1);
             Expect.that(!read.isEmpty(), "A read from index " + from + " with maxBytes 1 returned nothing.");
-            Expect.equal(read.get(0).firstIndex(), (long) from, "the first index read with maxBytes 1");
+            Expect.equal(read.getFirst().firstIndex(), (long) from, "the first index read with maxBytes 1");
         }
     }
 

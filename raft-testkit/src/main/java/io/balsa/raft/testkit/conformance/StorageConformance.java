@@ -80,7 +80,7 @@ public final class StorageConformance {
                 .flatMap(promise -> broken(promise, storage))
                 .toList();
         if (!broken.isEmpty()) {
-            BrokenPromiseError first = broken.get(0);
+            BrokenPromiseError first = broken.getFirst();
             broken.stream().skip(1).forEach(first::addSuppressed);
             throw first;
         }

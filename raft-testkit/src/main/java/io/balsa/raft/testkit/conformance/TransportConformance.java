@@ -265,7 +265,7 @@ public final class TransportConformance {
         Peer foreign;
         try {
             foreign = fixture.start("another", 3);
-        } catch (TransportException e) {
+        } catch (TransportException _) {
             return; // its credentials are valid for one cluster only
         }
         one.setMembers(two.member(), foreign.member());
@@ -306,7 +306,7 @@ public final class TransportConformance {
         Member first = one.member();
         Member second = two.member();
         Frame reply = fixture.newFrame(Lane.URGENT);
-        two.onFrame = frame -> {
+        two.onFrame = _ -> {
             two.transport.advertise(second.address());
             two.setMembers(first);
             two.send(one, reply);

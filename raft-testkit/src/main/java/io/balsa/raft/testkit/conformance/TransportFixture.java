@@ -29,7 +29,7 @@ final class TransportFixture implements AutoCloseable {
         final Transport transport;
         final Queue<Received> received = new ConcurrentLinkedQueue<>();
         final Queue<NodeId> unreachable = new ConcurrentLinkedQueue<>();
-        volatile Consumer<Received> onFrame = frame -> {};
+        volatile Consumer<Received> onFrame = _ -> {};
 
         private Peer(NodeId id) {
             this.id = id;

@@ -40,12 +40,12 @@ final class WriteHistory {
 
     /** The current log. */
     List<LogEntry> log() {
-        return logs.get(logs.size() - 1);
+        return logs.getLast();
     }
 
     /** The current hard state. */
     HardState hardState() {
-        return hardStates.get(hardStates.size() - 1);
+        return hardStates.getLast();
     }
 
     /** Every state of the log so far. */

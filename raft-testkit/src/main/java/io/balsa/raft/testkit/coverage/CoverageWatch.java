@@ -105,7 +105,7 @@ public final class CoverageWatch {
         server.onStopped();
         server.onStarted(found, entries);
         if (!server.written.isEmpty()) {
-            LogPosition last = server.written.get(server.written.size() - 1).lastPosition();
+            LogPosition last = server.written.getLast().lastPosition();
             if (server.log.termAt(last.index()) != last.term()) {
                 coverage.count(Counter.RESTARTS_LOST_SUFFIX);
             }
@@ -358,10 +358,7 @@ public final class CoverageWatch {
     /** Matches a reply with its request. Replies are sent in the order of the requests. */
     private void onPreVoteReply(WatchedServer server, PreVoteReply reply) {
         if (!server.preVoteRefusalCounters.isEmpty()) {
-            server.preVoteRefusalCounters
-                    .remove()
-                    .filter(counter -> !reply.granted())
-                    .ifPresent(coverage::count);
+            server.preVoteRefusalCounters.remove().filter(_ -> !reply.granted()).ifPresent(coverage::count);
         }
     }
 

@@ -31,7 +31,7 @@ final class ElectionCounts {
     }
 
     private Term term(long term) {
-        return terms.computeIfAbsent(term, absent -> new Term());
+        return terms.computeIfAbsent(term, _ -> new Term());
     }
 
     /** Records that a voter refused a candidate because it had voted for another in this term. */

@@ -58,7 +58,7 @@ public final class SimulatedDisk implements Disk {
     public interface Faults {
 
         /** Nothing fails. */
-        Faults NONE = (operation, file) -> {};
+        Faults NONE = (_, _) -> {};
 
         /**
          * Called before each operation; throws to fail it. A {@link PowerCut} also fails all later operations.
@@ -400,7 +400,7 @@ public final class SimulatedDisk implements Disk {
         if (replaced != null) {
             recentlyDeleted.add(replaced);
             if (recentlyDeleted.size() > MAX_STALE_FILES) {
-                recentlyDeleted.remove(0);
+                recentlyDeleted.removeFirst();
             }
         }
     }
@@ -438,7 +438,7 @@ public final class SimulatedDisk implements Disk {
     @Override
     public Optional<Closeable> lock(String file) {
         requirePowerOn();
-        SimulatedFile locked = names.computeIfAbsent(file, absent -> newLockFile());
+        SimulatedFile locked = names.computeIfAbsent(file, _ -> newLockFile());
         Object owner = new Object();
         if (lockOwners.putIfAbsent(locked, owner) != null) {
             return Optional.empty();
@@ -464,7 +464,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     List<String> list(String prefix) throws IOException {
-        injectFault(Operation.READ, prefix + ".", fraction -> {});
+        injectFault(Operation.READ, prefix + ".", _ -> {});
         requireDirectory(prefix);
         return Stream.concat(
                         names.keySet().stream(), directories.stream().map(path -> path.substring(0, path.length() - 1)))
@@ -512,7 +512,7 @@ public final class SimulatedDisk implements Disk {
                 changeDirectory(file, Optional.empty(), Optional.of(target));
             });
             return true;
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return false; // a path that is not on this disk is on another file system
         }
     }

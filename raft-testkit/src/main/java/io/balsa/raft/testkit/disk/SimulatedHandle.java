@@ -48,7 +48,7 @@ final class SimulatedHandle implements DiskFile {
     public int read(ByteBuffer into, long position) throws IOException {
         requireOffset(position);
         requireUsable();
-        disk.injectFault(Operation.READ, name, fraction -> {});
+        disk.injectFault(Operation.READ, name, _ -> {});
         int maxBytes = disk.bytesToTransfer(Operation.READ, name, into.remaining());
         return file.read(
                 into,

@@ -49,7 +49,7 @@ final class ClusterClient {
     CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         CompletableFuture<byte[]> result = read(policy, query, 1, ended);
-        var _ = result.handle((answer, failure) -> ended.complete(null));
+        var _ = result.handle((_, _) -> ended.complete(null));
         return result;
     }
 
@@ -65,14 +65,14 @@ final class ClusterClient {
             Optional<CompletionStage<SessionChannel>> delay =
                     failure instanceof RaftException ? retry.after(channel, attempt, failure) : Optional.empty();
             return delay.isPresent()
-                    ? delay.get().thenCompose(same -> read(policy, query, attempt + 1, ended))
+                    ? delay.get().thenCompose(_ -> read(policy, query, attempt + 1, ended))
                     : CompletableFuture.failedFuture(failure);
         });
     }
 
     <T> CompletableFuture<T> atLeader(Function<RaftNode, CompletableFuture<T>> request) {
         return leader.get()
-                .filter(node -> !closed) // a late retry must not reach the next test's cluster
+                .filter(_ -> !closed) // a late retry must not reach the next test's cluster
                 .map(request)
                 .orElseGet(() -> CompletableFuture.failedFuture(new NotLeaderException(Optional.empty())));
     }

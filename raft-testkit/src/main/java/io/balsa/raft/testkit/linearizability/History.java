@@ -48,7 +48,7 @@ public final class History<I, O> {
 
     /** Hints at the operation's place in the linearization; see {@link Operation#guess}. */
     public void guess(long id, long place) {
-        operations.computeIfPresent(id, (known, operation) -> operation.guessed(place));
+        operations.computeIfPresent(id, (_, operation) -> operation.guessed(place));
     }
 
     /**

@@ -43,7 +43,7 @@ public final class LinearizabilityChecker {
         for (Operation<I, O> recorded : history.operations()) {
             Operation<I, O> operation = useHints ? recorded : recorded.guessed(Operation.NEVER);
             partitions
-                    .computeIfAbsent(model.partition(operation.input()), absent -> new ArrayList<>())
+                    .computeIfAbsent(model.partition(operation.input()), _ -> new ArrayList<>())
                     .add(operation);
         }
         long steps = 0;

@@ -140,7 +140,7 @@ final class Search<S, I, O> {
     private boolean isNew(S state, BitSet placedUnknown) {
         int prefix = placed.nextClearBit(0);
         Visit<S> visit = new Visit<>(prefix, placed.get(prefix, placed.length()), state);
-        List<BitSet> known = visited.computeIfAbsent(visit, absent -> new ArrayList<>(1));
+        List<BitSet> known = visited.computeIfAbsent(visit, _ -> new ArrayList<>(1));
         if (known.stream().anyMatch(fewer -> isSubset(fewer, placedUnknown))) {
             return false;
         }

@@ -102,7 +102,7 @@ final class Arrivals {
         CompletableFuture<?> result = replica.node().read(ReadPolicy.LINEARIZABLE, () -> true);
         if (world.isTraced()) {
             String poll = "the read of the poll at " + world.nowNanos() / 1e9 + " s ";
-            var _ = result.whenComplete((value, failure) -> world.log(
+            var _ = result.whenComplete((_, failure) -> world.log(
                     replica.process(), () -> poll + (failure == null ? "succeeds" : "fails: " + failure.getMessage())));
         }
         return result;
@@ -115,7 +115,7 @@ final class Arrivals {
 
     private void track(CompletableFuture<?> request, Tally tally, LongConsumer onSuccess) {
         long sentNanos = world.nowNanos();
-        var _ = request.handle((result, failure) -> {
+        var _ = request.handle((_, failure) -> {
             if (failure == null) {
                 tally.inTime += world.nowNanos() - sentNanos <= DEADLINE_TIMEOUTS * timeoutNanos ? 1 : 0;
                 onSuccess.accept(sentNanos);

@@ -36,7 +36,7 @@ final class CatchUpRules {
             } else if (received.message() instanceof AppendEntriesRejected rejected && rejected.lost()) {
                 acknowledged.computeIfPresent(
                         rejected.from(),
-                        (id, acknowledgedIndex) ->
+                        (_, acknowledgedIndex) ->
                                 Math.min(acknowledgedIndex, rejected.hint().index()));
             }
         }

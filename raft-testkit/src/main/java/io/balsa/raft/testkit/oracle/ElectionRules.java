@@ -147,7 +147,7 @@ final class ElectionRules {
                     && !eligibility.isBoundByLease(core)) {
                 grantable.add(new GrantablePreVote(preVote.from(), preVote.term()));
                 if (grantable.size() > MAX_GRANTABLE) {
-                    grantable.remove(0);
+                    grantable.removeFirst();
                 }
             }
         } else if (message instanceof RequestVote request && !request.isRequested()) {

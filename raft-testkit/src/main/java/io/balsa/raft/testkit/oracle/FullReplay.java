@@ -81,7 +81,7 @@ public final class FullReplay {
         } else if (run.kind() == EntryKind.SESSION) {
             SessionScope scope =
                     new SessionScope(GroupStates.libraryLevel(groupState), GroupStates.historyId(groupState));
-            table.apply(scope, index, run.term(), run.payload(index), command -> {
+            table.apply(scope, index, run.term(), run.payload(index), _ -> {
                 lastCommand = index;
                 if (SessionAnswer.decode(result) instanceof SessionAnswer.Failed failed) {
                     throw new SessionTable.ExecutionFailed(failed.code());

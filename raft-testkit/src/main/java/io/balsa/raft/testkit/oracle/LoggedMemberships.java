@@ -38,7 +38,7 @@ public final class LoggedMemberships {
 
     /** The membership in effect (section 4.1). */
     public Entry latest() {
-        return entries.get(entries.size() - 1);
+        return entries.getLast();
     }
 
     /** The latest membership at or before this index. */
@@ -63,7 +63,7 @@ public final class LoggedMemberships {
     public void append(EntryRun run) {
         if (run.kind() == EntryKind.MEMBERSHIP) {
             for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
-                if (index > entries.get(0).index) {
+                if (index > entries.getFirst().index) {
                     entries.add(new Entry(index, Membership.decode(run.copyOfPayload(index))));
                 }
             }
@@ -78,7 +78,7 @@ public final class LoggedMemberships {
     /** Drops the entries from this index on. */
     public void truncateFrom(long index) {
         while (entries.size() > 1 && latest().index >= index) {
-            entries.remove(entries.size() - 1);
+            entries.removeLast();
         }
     }
 

@@ -101,6 +101,6 @@ final class ProgressRules {
             term = leaderTerm;
             peers.clear();
         }
-        return peers.computeIfAbsent(id, absent -> new Peer());
+        return peers.computeIfAbsent(id, _ -> new Peer());
     }
 }

@@ -89,7 +89,7 @@ final class ReadRules {
 
     @SuppressWarnings("ReferenceEquality") // an equal duplicate is harmless
     private void recordMembership(Membership membership) {
-        if (memberships.isEmpty() || memberships.get(memberships.size() - 1) != membership) {
+        if (memberships.isEmpty() || memberships.getLast() != membership) {
             memberships.add(membership);
         }
     }
@@ -99,7 +99,7 @@ final class ReadRules {
             throw new Violation("R2", self + " receives " + reply + ", but has sent only " + round + " rounds");
         }
         confirmedRounds
-                .computeIfAbsent(reply.from(), from -> new HashMap<>())
+                .computeIfAbsent(reply.from(), _ -> new HashMap<>())
                 .merge(reply.storeId(), reply.round(), Math::max);
     }
 

@@ -245,7 +245,7 @@ final class SessionRules {
                         requester,
                         Session::bytes,
                         limits.maxResultBytesInAll() - bytes,
-                        idle -> idle.executions.replaceAll((sequence, execution) -> execution.withoutResult()));
+                        idle -> idle.executions.replaceAll((_, execution) -> execution.withoutResult()));
     }
 
     /**

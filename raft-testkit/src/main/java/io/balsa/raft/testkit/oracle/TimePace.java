@@ -32,7 +32,7 @@ public final class TimePace {
         if (input instanceof Input.TimePassed time) {
             cycleNanos = time.nowNanos();
         } else if (input instanceof Input.Proposed proposal) {
-            ByteBuffer payload = ByteBuffer.wrap(proposal.commands().get(0));
+            ByteBuffer payload = ByteBuffer.wrap(proposal.commands().getFirst());
             if (TimeEntries.isTime(proposal.kind(), payload)) {
                 proposed = new Proposed(
                         core.currentTerm(),

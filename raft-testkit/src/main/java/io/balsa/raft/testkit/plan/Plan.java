@@ -254,7 +254,7 @@ public record Plan(
 
     private static <E extends Enum<E>> Set<E> subset(Set<E> all, double probability, Draws draws) {
         Set<E> subset = new TreeSet<>(all);
-        subset.removeIf(kind -> !draws.chance(probability));
+        subset.removeIf(_ -> !draws.chance(probability));
         return subset;
     }
 
@@ -270,12 +270,12 @@ public record Plan(
 
     /** The options that this seed draws, without any optional feature ({@link Trait}). */
     public static Plan basic(long seed) {
-        return draw(seed, Set.of(), config -> {});
+        return draw(seed, Set.of(), _ -> {});
     }
 
     private static Plan drawForSweep(long seed, Set<Trait> traits) {
         if (!OversizeProfile.isUsedBy(seed)) {
-            return draw(seed, traits, config -> {});
+            return draw(seed, traits, _ -> {});
         }
         Plan plan = draw(seed, traits, config -> OversizeProfile.scaleDown(config, seed));
         Set<Trait> allTraits = new TreeSet<>(plan.traits);

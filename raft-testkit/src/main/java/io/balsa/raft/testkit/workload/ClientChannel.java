@@ -103,7 +103,7 @@ final class ClientChannel implements SessionChannel {
                 && SessionRequest.decode(ByteBuffer.wrap(request)) instanceof SessionRequest.Command command) {
             executed.add(new ExecutedCommand(request, command.sequence(), answer));
             if (executed.size() > MAX_REMEMBERED_COMMANDS) {
-                executed.remove(0);
+                executed.removeFirst();
             }
         }
     }

@@ -59,7 +59,7 @@ public final class CommandSizes {
 
     /** Whether this proposal has been refused for lack of space. */
     public static boolean isOverloaded(CompletableFuture<?> proposal) {
-        return proposal.handle((value, failure) -> failure instanceof ProposalRefusedException refusal
+        return proposal.handle((_, failure) -> failure instanceof ProposalRefusedException refusal
                         && refusal.reason() == ProposalRefusedException.Reason.OVERLOADED)
                 .getNow(false);
     }

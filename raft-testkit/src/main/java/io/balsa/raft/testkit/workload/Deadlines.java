@@ -50,7 +50,7 @@ final class Deadlines {
                     .at(Kind.EXCEPTION, position, "nextDeadline() threw " + e + " on " + machineName)
                     .withCause(e);
         }
-        Seen known = first.computeIfAbsent(position, absent -> seen);
+        Seen known = first.computeIfAbsent(position, _ -> seen);
         if (known.deadline != seen.deadline) {
             boolean blamesSnapshot = known.restored || restored;
             throw diagnoser.at(

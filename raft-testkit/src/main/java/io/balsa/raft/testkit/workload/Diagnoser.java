@@ -36,7 +36,7 @@ final class Diagnoser<M extends StateMachine> {
     private String restoreRemedy(Kind kind, Position position) {
         return application
                 .upgrade()
-                .filter(upgrade -> kind == Kind.SNAPSHOT || kind == Kind.READ)
+                .filter(_ -> kind == Kind.SNAPSHOT || kind == Kind.READ)
                 .map(upgrade -> ". " + upgrade.restoreRemedy(position))
                 .orElse("");
     }
@@ -220,7 +220,7 @@ final class Diagnoser<M extends StateMachine> {
                 .toList();
         if (commands.size() >= MIN_FAILED_COMMANDS
                 && commands.stream().allMatch(entry -> entry.reply().isFailedCommand())) {
-            AppliedCommands.Entry first = commands.get(0);
+            AppliedCommands.Entry first = commands.getFirst();
             throw at(
                     Kind.OPTION,
                     first,

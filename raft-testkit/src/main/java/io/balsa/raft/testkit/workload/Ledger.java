@@ -42,7 +42,7 @@ public final class Ledger {
     private final List<@Nullable Entry> entries = new ArrayList<>(); // by index, from 1
     private final Map<ByteBuffer, Tally> tallies = new LinkedHashMap<>();
     private final OutcomeCounts outcomes = new OutcomeCounts();
-    private Consumer<Supplier<String>> trace = line -> {};
+    private Consumer<Supplier<String>> trace = _ -> {};
     private Optional<Violation> violation = Optional.empty();
     private boolean forked;
     private long highestSeenIndex; // the highest index that a completed client operation has observed
@@ -143,7 +143,7 @@ public final class Ledger {
     }
 
     private Tally tally(byte[] command) {
-        return tallies.computeIfAbsent(ByteBuffer.wrap(command), absent -> new Tally());
+        return tallies.computeIfAbsent(ByteBuffer.wrap(command), _ -> new Tally());
     }
 
     // --- clients ---
@@ -276,7 +276,7 @@ public final class Ledger {
     void forgetAfter(long index) {
         forked = true;
         while (entries.size() > index || (!entries.isEmpty() && entry(entries.size()) == null)) {
-            Entry lost = entries.remove(entries.size() - 1);
+            Entry lost = entries.removeLast();
             if (lost != null) {
                 Tally tally = tally(bytes(lost.command));
                 tally.applied--;

@@ -67,7 +67,7 @@ final class RegisterHistory {
     void setCommand(long id, byte[] command) {
         pendingCommands.add(id);
         EqualCommands equal = byBytes.computeIfAbsent(
-                ByteBuffer.wrap(command), absent -> new EqualCommands(new ArrayList<>(1), new TreeSet<>()));
+                ByteBuffer.wrap(command), _ -> new EqualCommands(new ArrayList<>(1), new TreeSet<>()));
         equal.ids.add(id);
         byId.put(id, equal);
     }
@@ -82,7 +82,7 @@ final class RegisterHistory {
             equal.indexes.add(command.index());
             return;
         }
-        long id = equal.ids.get(0);
+        long id = equal.ids.getFirst();
         applied.put(id, output);
         history.guess(id, commandOrderAt(command.index()));
         completeIfAppliedAndUnknown(id, nowNanos);

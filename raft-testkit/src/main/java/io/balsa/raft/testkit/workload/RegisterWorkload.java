@@ -74,9 +74,9 @@ public final class RegisterWorkload implements Workload {
     private Optional<SafetyOracle> oracle = Optional.empty();
     private final int paddingBytes;
     private final CommandSizes sizes;
-    private Consumer<Throwable> failureCheck = failure -> {};
+    private Consumer<Throwable> failureCheck = _ -> {};
     private LongSupplier clock = () -> 0; // the same for all calls
-    private IntConsumer beforeQuery = server -> {};
+    private IntConsumer beforeQuery = _ -> {};
     private long watchedIndex; // the highest that a watcher must have seen
     private final int sessionPercent;
     private boolean forked;
@@ -128,7 +128,7 @@ public final class RegisterWorkload implements Workload {
         }
         sessions.onApplied(command);
         history.onApplied(command, outputOf(registers, command), clock.getAsLong());
-        written.computeIfAbsent(key, absent -> new ArrayList<>()).add(new Written(command.index(), registers.get(key)));
+        written.computeIfAbsent(key, _ -> new ArrayList<>()).add(new Written(command.index(), registers.get(key)));
     }
 
     /**
@@ -197,7 +197,7 @@ public final class RegisterWorkload implements Workload {
 
     private SessionClient sessionOf(ClientOperation call) {
         return sessionClients.computeIfAbsent(
-                call.client(), client -> new SessionClient(ledger, sessions, listener(call.clock())));
+                call.client(), _ -> new SessionClient(ledger, sessions, listener(call.clock())));
     }
 
     /** Returns padding for a value. It is usually empty, but sometimes long enough to fill a small AppendEntries. */
@@ -379,7 +379,7 @@ public final class RegisterWorkload implements Workload {
         long minIndex = own ? lastWritten.getOrDefault(call.client(), 0L) : ledger.minVisibleIndex();
         CompletableFuture<?> waiting =
                 own ? call.node().awaitApplied(minIndex) : call.node().barrier();
-        var _ = waiting.handle(ledger.checking((Object ignored, @Nullable Throwable failure) -> {
+        var _ = waiting.handle(ledger.checking((Object _, @Nullable Throwable failure) -> {
             if (failure != null) {
                 Ledger.requireRaftException(failure);
                 ledger.outcomes().count(Kind.READ_REFUSED);

@@ -99,7 +99,7 @@ final class Replay<M extends StateMachine> {
         if (reply.hasResult() && machine instanceof TimedStateMachine timed && timed.usesTime()) {
             try {
                 var _ = machines.watch(uses, () -> entry.position().read(timed::nextDeadline));
-            } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError reportedByDeadlines) {
+            } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError _) {
                 // Only its reads matter here.
             }
         }
@@ -123,7 +123,7 @@ final class Replay<M extends StateMachine> {
 
     private Optional<Difference> compareStates(Optional<AppliedCommands.Entry> entry, List<M> replicas) {
         Position position = entry.map(AppliedCommands.Entry::position).orElse(Position.START);
-        Optional<Object> first = machines.stateOf(replicas.get(0), position);
+        Optional<Object> first = machines.stateOf(replicas.getFirst(), position);
         for (M machine : replicas) {
             Optional<Object> other = machines.stateOf(machine, position);
             if (first.isPresent() && !Objects.deepEquals(first.get(), other.orElseThrow())) {

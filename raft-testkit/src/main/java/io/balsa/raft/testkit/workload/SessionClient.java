@@ -210,7 +210,7 @@ final class SessionClient {
     }
 
     private void awaitMaintenance(OpenSession current, CompletableFuture<Void> answer, ClientOperation call) {
-        var _ = answer.whenComplete((Void ignored, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {
+        var _ = answer.whenComplete((Void _, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {
             if (failure != null) {
                 requireExpectedFailure(failure);
                 dropIfExpired(current, failure);

@@ -20,7 +20,7 @@ final class Transactions {
      */
     static void open(StateMachine machine) {
         if (machine instanceof DurableStateMachine database) {
-            NoLevel.run(() -> database.open((key, value) -> {
+            NoLevel.run(() -> database.open((_, _) -> {
                 throw new IllegalStateException("the database is not new: give each state machine its own files");
             }));
             var _ = ApplicationLevel.callAt(1, () -> {

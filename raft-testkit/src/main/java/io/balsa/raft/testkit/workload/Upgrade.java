@@ -50,7 +50,7 @@ public record Upgrade(Supplier<? extends StateMachine> oldMachines, int oldLevel
         try {
             validator.validate(command.duplicate());
             return true;
-        } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
+        } catch (Exception | AssertionError | StackOverflowError | LinkageError _) {
             return false;
         }
     }

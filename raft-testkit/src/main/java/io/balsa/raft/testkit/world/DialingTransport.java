@@ -165,7 +165,7 @@ public final class DialingTransport extends ForwardingTransport {
                 if (isRunning() && equals(links.get(peer))) {
                     if (isPaused()) {
                         World.Event delayed = in(KEEP_ALIVE_INTERVAL, step);
-                        redial = redial.map(elapsed -> delayed);
+                        redial = redial.map(_ -> delayed);
                     } else {
                         step.run();
                     }

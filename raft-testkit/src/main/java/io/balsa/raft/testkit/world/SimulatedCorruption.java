@@ -100,7 +100,7 @@ public final class SimulatedCorruption {
             return captured;
         }
         captured.close();
-        return out -> {
+        return _ -> {
             throw detected("in a snapshot's check", Counter.CORRUPTION_IN_CHECKS);
         };
     }

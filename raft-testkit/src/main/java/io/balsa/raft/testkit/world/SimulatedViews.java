@@ -42,7 +42,7 @@ public final class SimulatedViews {
     QueryHandler ofDatabase(QueryHandler captured, SimulatedDatabase.Connection database) {
         committed = captured;
         return ofMemory(query -> {
-            Scan.decode(query).ifPresent(scan -> database.beforeScan()); // other clients expect no corruption
+            Scan.decode(query).ifPresent(_ -> database.beforeScan()); // other clients expect no corruption
             return Objects.requireNonNull(committed).query(query);
         });
     }

@@ -153,7 +153,7 @@ final class RunningTransport {
         long unusedNanos = options.silenceTimeout().toNanos() * IDLE_LINK_SILENCE_TIMEOUTS;
         timer.scheduleWithFixedDelay(links::endUnused, unusedNanos, unusedNanos, TimeUnit.NANOSECONDS);
         tls.ifPresent(this::monitorCertificates);
-        tls.ifPresent(layer -> CipherWarmUp.startOnce(clientThreads));
+        tls.ifPresent(_ -> CipherWarmUp.startOnce(clientThreads));
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the task only submits to another executor
@@ -245,7 +245,7 @@ final class RunningTransport {
             if (!threads.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 LOG.warn("An HTTP transport thread did not stop in time; check for a blocked receiver");
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -89,7 +89,7 @@ public final class Tls {
      * the only line begins with {@code #} and has no spaces, it may be random, so it is used with a warning.
      */
     public static Tls sharedSecret(Path file) {
-        return new Tls(Optional.of(new SharedSecret(file)), Optional.empty(), (certificate, cluster, node) -> true);
+        return new Tls(Optional.of(new SharedSecret(file)), Optional.empty(), (_, _, _) -> true);
     }
 
     /**

@@ -135,7 +135,7 @@ public final class SqliteContents implements StateContents {
             return "SELECT name, seq FROM sqlite_sequence ORDER BY name";
         }
         String columns = rows(STORED_COLUMNS, table).stream()
-                .map(column -> quote(column.get(0)))
+                .map(column -> quote(column.getFirst()))
                 .collect(Collectors.joining(", "));
         List<String> order = new ArrayList<>();
         for (List<String> key : rows(CLUSTERED_KEY, table)) {

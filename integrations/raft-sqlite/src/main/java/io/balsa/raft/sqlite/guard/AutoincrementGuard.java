@@ -149,7 +149,7 @@ final class AutoincrementGuard extends Function {
         try (Statement statement = db.createStatement();
                 ResultSet rows = statement.executeQuery("SELECT name, sql FROM " + database + CANDIDATES)) {
             while (rows.next()) {
-                if (SqlStatement.split(rows.getString(2)).get(0).tokens().contains("AUTOINCREMENT")) {
+                if (SqlStatement.split(rows.getString(2)).getFirst().tokens().contains("AUTOINCREMENT")) {
                     found.add(new Table(database, rows.getString(1), keyOf(database, rows.getString(1))));
                 }
             }

@@ -111,7 +111,7 @@ final class LikeGuard {
                     ResultSet rows =
                             statement.executeQuery("SELECT type, tbl_name, sql FROM " + database + CANDIDATES)) {
                 while (rows.next()) {
-                    SqlStatement sql = SqlStatement.split(rows.getString(3)).get(0);
+                    SqlStatement sql = SqlStatement.split(rows.getString(3)).getFirst();
                     boolean computes = rows.getString(1).equals("index")
                             || IntStream.range(0, sql.tokens().size()).anyMatch(at -> sql.has(at, "AS", "("));
                     if (computes

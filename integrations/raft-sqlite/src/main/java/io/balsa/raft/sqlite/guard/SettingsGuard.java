@@ -52,7 +52,7 @@ public record SettingsGuard(GuardedConnection db, Strictness strictness, Consume
     public String inspect(String sql) throws SQLException {
         List<Hazard> hazards;
         try {
-            hazards = new Inspector(db, TEXT, table -> false)
+            hazards = new Inspector(db, TEXT, _ -> false)
                     .compile(sql, Scope.CONFIGURE)
                     .hazards();
         } catch (SQLException e) {
@@ -73,7 +73,7 @@ public record SettingsGuard(GuardedConnection db, Strictness strictness, Consume
             if (hazard.reason() == Hazard.Reason.SKIPPED) {
                 strictness.warn(hazard.toString());
                 return Pragmas.skip(sql);
-            } else if (TEXT.check(SqlStatement.split(sql).get(0), Scope.CONFIGURE)
+            } else if (TEXT.check(SqlStatement.split(sql).getFirst(), Scope.CONFIGURE)
                     .isEmpty()) {
                 strictness.warn(hazard.toString());
             } else {

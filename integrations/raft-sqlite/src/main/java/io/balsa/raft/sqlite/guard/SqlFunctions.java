@@ -58,7 +58,7 @@ public final class SqlFunctions implements AutoCloseable {
                 ResultSet rows = statement.executeQuery("PRAGMA function_list")) {
             while (rows.next()) {
                 if (!rows.getBoolean(2)) {
-                    own.computeIfAbsent(rows.getString(1).toUpperCase(Locale.ROOT), name -> new HashSet<>())
+                    own.computeIfAbsent(rows.getString(1).toUpperCase(Locale.ROOT), _ -> new HashSet<>())
                             .add(rows.getInt("narg"));
                 }
             }
@@ -108,7 +108,7 @@ public final class SqlFunctions implements AutoCloseable {
     /** Also replaces the built-in functions that share only their name with one of the application's. */
     public void replaceOverloaded() throws SQLException {
         while (!overloaded.isEmpty()) {
-            Replacement next = overloaded.remove(0);
+            Replacement next = overloaded.removeFirst();
             Function.create(db, next.name(), next.function(), next.arguments(), next.flags());
         }
     }
@@ -194,7 +194,7 @@ public final class SqlFunctions implements AutoCloseable {
             return Call.current().isEntryWith(LibraryFeature.SQL_PROGRAM_CHECKS)
                     && argument(name.equals("STRFTIME") ? 1 : 0) instanceof String time
                     && WITH_ZONE.matcher(time).matches()
-                    && !db.unguarded(plain -> mayBeInDefinition());
+                    && !db.unguarded(_ -> mayBeInDefinition());
         }
 
         // In an index, a generated column or a CHECK, the built-in function of other connections would reject it.
@@ -202,7 +202,7 @@ public final class SqlFunctions implements AutoCloseable {
             String select = "SELECT sql FROM main.sqlite_schema WHERE type IN ('table', 'index') AND instr(upper(sql), "
                     + Sql.literal(name) + ")";
             for (String definition : Sql.column(db, select)) {
-                SqlStatement sql = SqlStatement.split(definition).get(0);
+                SqlStatement sql = SqlStatement.split(definition).getFirst();
                 for (int at = 0; at < sql.tokens().size(); at++) {
                     if (sql.name(at).equals(name) && sql.has(at + 1, "(") && !sql.has(at - 2, "DEFAULT", "(")) {
                         return true;

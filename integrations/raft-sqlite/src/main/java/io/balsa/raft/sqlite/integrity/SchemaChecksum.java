@@ -44,7 +44,7 @@ public final class SchemaChecksum {
         }
         try {
             Files.writeString(file, current, ISO_8859_1);
-        } catch (IOException e) {
+        } catch (IOException _) {
             forget(); // a full disk must not keep the node from starting
         }
     }

@@ -55,7 +55,7 @@ public final class WriteAheadLog {
     private byte[] readHeader() throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return in.readNBytes(HEADER_BYTES);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return new byte[0];
         }
     }

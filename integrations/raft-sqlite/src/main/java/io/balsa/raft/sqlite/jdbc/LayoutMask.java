@@ -39,7 +39,7 @@ public record LayoutMask(GuardedConnection db, Set<Integer> columns, int constan
     private static int columnCount(ResultSetMetaData result) {
         try {
             return result.getColumnCount();
-        } catch (SQLException e) {
+        } catch (SQLException _) {
             return 0; // the driver throws for a statement without columns
         }
     }

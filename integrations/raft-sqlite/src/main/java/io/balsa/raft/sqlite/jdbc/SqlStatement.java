@@ -213,7 +213,7 @@ public record SqlStatement(String text, List<String> tokens) {
         if (first != '[' && !isQuote(first)) {
             return sql.substring(start, end).toUpperCase(Locale.ROOT);
         }
-        int length = Math.max(0, Math.min(end - start - 2, MAX_QUOTED_CHARS));
+        int length = Math.clamp(end - start - 2L, 0, MAX_QUOTED_CHARS);
         return (first == '\'' ? "'" : "\"")
                 + sql.substring(start + 1, start + 1 + length).toUpperCase(Locale.ROOT);
     }

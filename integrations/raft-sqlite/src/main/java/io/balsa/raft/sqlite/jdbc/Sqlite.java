@@ -89,7 +89,7 @@ public final class Sqlite {
                 .backup(
                         "main",
                         target.toString(),
-                        (left, total) -> onStep.run(),
+                        (_, _) -> onStep.run(),
                         BUSY_WAIT_MILLIS,
                         BUSY_RETRIES,
                         PAGES_PER_STEP);

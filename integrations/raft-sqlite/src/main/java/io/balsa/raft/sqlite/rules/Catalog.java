@@ -137,7 +137,7 @@ public final class Catalog {
         if (definitions.isEmpty()) {
             return false;
         }
-        SqlStatement sql = SqlStatement.split(definitions.get(0)).get(0);
+        SqlStatement sql = SqlStatement.split(definitions.getFirst()).getFirst();
         boolean fts3 = sql.name(sql.tokens().indexOf("USING") + 1).equals("FTS3"); // it has no options
         return switch (table.substring(separator + 1).toLowerCase(Locale.ROOT)) {
             case "content" ->

@@ -94,7 +94,7 @@ public final class Inspector {
         if (statements.isEmpty()) {
             return Finding.NOTHING;
         }
-        SqlStatement first = statements.get(0);
+        SqlStatement first = statements.getFirst();
         Finding finding = first.has(0, "PRAGMA") ? pragma(first, scope) : statement(sql, first, scope);
         List<Hazard> hazards = new ArrayList<>(finding.hazards());
         if (SqlStatement.listsProgram(sql)) {

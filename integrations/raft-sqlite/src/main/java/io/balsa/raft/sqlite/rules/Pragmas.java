@@ -122,7 +122,7 @@ public final class Pragmas {
 
     /** A statement that does nothing, and has the columns of a pragma that is {@linkplain Reason#SKIPPED skipped}. */
     public static String skip(String sql) {
-        return switch (SqlStatement.split(sql).get(0).pragma()) {
+        return switch (SqlStatement.split(sql).getFirst().pragma()) {
             case "optimize" -> "PRAGMA optimize(0)";
             case "max_page_count" -> "SELECT " + Sqlite.NO_PAGE_LIMIT + " AS max_page_count";
             default -> "PRAGMA shrink_memory";

@@ -97,7 +97,7 @@ public final class Program {
         List<SqlStatement> statements = SqlStatement.split(sql);
         if (statements.isEmpty()
                 || List.of("PRAGMA", "EXPLAIN", "BACKUP", "RESTORE")
-                        .contains(statements.get(0).token(0))) {
+                        .contains(statements.getFirst().token(0))) {
             return new Program();
         }
         return compile(db, sql.substring(SqlStatement.start(sql)));

@@ -77,7 +77,7 @@ public record SqlRules(Set<String> ownFunctions, boolean foreignKeys) {
         if (sql.has(0, "PRAGMA")) {
             boolean repeatsSetting =
                     sql.pragma().equals("foreign_keys") && (foreignKeys ? ON : OFF).contains(sql.pragmaValue());
-            Pragmas.check(sql, scope).filter(hazard -> !repeatsSetting).ifPresent(hazards::add);
+            Pragmas.check(sql, scope).filter(_ -> !repeatsSetting).ifPresent(hazards::add);
             return hazards;
         }
         checkKind(sql, scope).ifPresent(hazards::add);

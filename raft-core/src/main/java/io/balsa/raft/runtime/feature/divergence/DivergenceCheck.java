@@ -109,7 +109,7 @@ public final class DivergenceCheck {
             recentReports.remove(quietIndex);
             quietIndex = checkpoint;
         }
-        Reports reports = recentReports.computeIfAbsent(checkpoint, at -> new Reports());
+        Reports reports = recentReports.computeIfAbsent(checkpoint, _ -> new Reports());
         Long before = reports.hashes.put(server, hash.getAsLong());
         if (before != null && before == hash.getAsLong()) {
             return Optional.empty();
@@ -154,7 +154,7 @@ public final class DivergenceCheck {
 
     private static Map<NodeId, Long> resultsOf(Map<NodeId, Long> hashes) {
         Map<NodeId, Long> results = new TreeMap<>(hashes);
-        results.replaceAll((server, hash) -> SplitHash.results(hash));
+        results.replaceAll((_, hash) -> SplitHash.results(hash));
         return results;
     }
 

@@ -79,7 +79,7 @@ final class MemberVersions {
     /** Lists the members that name a version, if those versions differ. */
     private Optional<String> describe(Function<VersionReport, Object> version) {
         List<VersionReport> named = without(report -> version.apply(report).equals(""));
-        if (named.stream().allMatch(report -> version.apply(report).equals(version.apply(named.get(0))))) {
+        if (named.stream().allMatch(report -> version.apply(report).equals(version.apply(named.getFirst())))) {
             return Optional.empty();
         }
         return Optional.of(named.stream()

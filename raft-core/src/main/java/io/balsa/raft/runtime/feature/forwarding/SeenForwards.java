@@ -78,7 +78,7 @@ final class SeenForwards {
         }
         window.lastUse = ++accepted;
         if (known == null) {
-            senders.computeIfAbsent(sender, any -> new TreeMap<>()).put(id.incarnation(), window);
+            senders.computeIfAbsent(sender, _ -> new TreeMap<>()).put(id.incarnation(), window);
             forgetOldest(membership);
         }
         return Verdict.NEW;

@@ -207,7 +207,7 @@ public final class PreferredLeader implements Duty, MessageFilter {
     }
 
     private Rival rival(NodeId id) {
-        return rivals.computeIfAbsent(id, any -> new Rival());
+        return rivals.computeIfAbsent(id, _ -> new Rival());
     }
 
     private boolean outranks(NodeId id) {

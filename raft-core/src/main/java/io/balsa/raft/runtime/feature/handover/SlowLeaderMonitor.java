@@ -134,7 +134,7 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
         if (candidates != null && message instanceof HeartbeatReply && message.term() == core.currentTerm()) {
             if (stamp.readiness() == Readiness.READY
                     && core.membership().voters().contains(message.from())) {
-                Candidate candidate = candidates.computeIfAbsent(message.from(), id -> new Candidate());
+                Candidate candidate = candidates.computeIfAbsent(message.from(), _ -> new Candidate());
                 candidate.replied = true;
                 candidate.load = Math.max(candidate.load, stamp.load());
             } else {

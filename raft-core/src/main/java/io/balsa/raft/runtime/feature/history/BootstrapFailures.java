@@ -25,7 +25,7 @@ record BootstrapFailures(RaftCore core, OperatorBootstrap request, SortedMap<Nod
     private static final int MAX_LISTED = 20;
 
     RaftException of(Refusal<OperatorBootstrap.Reason> refusal) {
-        NodeId id = refusal.nodes().isEmpty() ? core.self() : refusal.nodes().get(0);
+        NodeId id = refusal.nodes().isEmpty() ? core.self() : refusal.nodes().getFirst();
         Stamp stamp = Objects.requireNonNullElse(replies.get(id), Stamp.ABSENT);
         String node = "node " + id.value();
         return switch (refusal.reason()) {
@@ -65,7 +65,7 @@ record BootstrapFailures(RaftCore core, OperatorBootstrap request, SortedMap<Nod
                 .map(this::describe)
                 .toList();
         return "the initial members of " + NodeLog.named(differing) + " differ from those of "
-                + NodeLog.named(lists.get(0)) + " in their " + differingFields()
+                + NodeLog.named(lists.getFirst()) + " in their " + differingFields()
                 + "; node " + core.self().value() + " lists " + own + ". Restart the nodes with the same list";
     }
 

@@ -224,7 +224,7 @@ public final class GroupLog implements HistoryFacts {
         Optional<GroupState> next;
         try {
             next = latest().after(run, index, previousTerm);
-        } catch (IllegalArgumentException unknown) {
+        } catch (IllegalArgumentException _) {
             return; // the entry may never commit; if it does, the apply thread stops the node at this index
         }
         if (next.isPresent()) {

@@ -71,10 +71,10 @@ public final class LevelTrials {
     /** Tries a snapshot at this library level, while commands go on (ADR 236). The future gets the snapshot's failure, if any. */
     CompletableFuture<Optional<Exception>> trySnapshot(int libraryLevel) {
         CompletableFuture<Optional<Exception>> outcome = new CompletableFuture<>();
-        var _ = outcome.whenComplete((failure, abandoned) -> wake.run());
+        var _ = outcome.whenComplete((_, _) -> wake.run());
         CompletableFuture<Boolean> read = new CompletableFuture<>();
         var unusedToo = read.exceptionally(outcome::completeExceptionally);
-        LongFunction<Boolean> start = applied -> {
+        LongFunction<Boolean> start = _ -> {
             apply.trySnapshot(libraryLevel, outcome);
             return true;
         };
@@ -182,12 +182,12 @@ public final class LevelTrials {
 
         private void start() {
             CompletableFuture<Boolean> read = new CompletableFuture<>();
-            var _ = read.whenComplete((started, failure) -> {
+            var _ = read.whenComplete((_, failure) -> {
                 if (failure != null) {
                     end(Optional.of(failure));
                 }
             });
-            apply.reads().readAt(index, new PendingRead<>(applied -> prepare(), read, () -> {}, index, false));
+            apply.reads().readAt(index, new PendingRead<>(_ -> prepare(), read, () -> {}, index, false));
         }
 
         /** Runs on the apply thread. */
@@ -223,7 +223,7 @@ public final class LevelTrials {
 
         private void runUntilAbandoned(Runnable work) {
             FutureTask<Boolean> task = new FutureTask<>(() -> run(work), true);
-            var _ = outcome.whenComplete((ended, abandoned) -> {
+            var _ = outcome.whenComplete((_, abandoned) -> {
                 if (abandoned != null) {
                     task.cancel(true);
                 }

@@ -92,7 +92,7 @@ public final class SkipKeeper implements Duty, ProposalFilter {
             return 0;
         }
         List<History.Fork> forks = state.history().forks();
-        long shared = forks.get(forks.size() - 1).shared().index();
+        long shared = forks.getLast().shared().index();
         return state.skips().all().stream()
                 .mapToLong(LogPosition::index)
                 .filter(index -> index > core.baseIndex() && index <= shared)

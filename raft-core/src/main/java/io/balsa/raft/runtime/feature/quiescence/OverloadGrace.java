@@ -49,7 +49,7 @@ final class OverloadGrace {
     }
 
     private void excuse(NodeId peer, long nowNanos) {
-        long silence = nowNanos - silentSinceNanos.computeIfAbsent(peer, id -> nowNanos - timeoutNanos / 2);
+        long silence = nowNanos - silentSinceNanos.computeIfAbsent(peer, _ -> nowNanos - timeoutNanos / 2);
         if (silence >= timeoutNanos / 2 && silence < MAX_TIMEOUTS * timeoutNanos && !peer.equals(core.self())) {
             step.accept(new Input.HostContact(peer, nowNanos - host.silentNanos(peer)));
         }

@@ -77,7 +77,7 @@ public final class Observer {
             boolean responds = follower.storeId() != 0 && follower.silentNanos() < timeoutNanos;
             boolean stable = false;
             if (responds && isHealthy(follower) && !diverged.contains(follower.id())) {
-                stable = nowNanos - currentSinceNanos.computeIfAbsent(follower.id(), id -> nowNanos)
+                stable = nowNanos - currentSinceNanos.computeIfAbsent(follower.id(), _ -> nowNanos)
                         >= (demoted.contains(follower.id()) ? 2L : 1L) * STABLE_TIMEOUTS * timeoutNanos;
                 stable &= hasJustReplied(follower);
             } else {

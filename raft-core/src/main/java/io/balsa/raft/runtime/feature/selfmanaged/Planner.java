@@ -70,8 +70,8 @@ public final class Planner {
         if (!hasQuorum()) {
             return List.of();
         }
-        if (!spares.isEmpty() && silence(voters.get(0)).compareTo(policy.replaceAfter()) >= 0) {
-            return replace(voters.get(0), spares.get(0));
+        if (!spares.isEmpty() && silence(voters.getFirst()).compareTo(policy.replaceAfter()) >= 0) {
+            return replace(voters.getFirst(), spares.getFirst());
         }
         if (joiner.isPresent()) {
             return List.of(new Decision(Decision.Action.ADD, joiner.get(), "it asked to join"));

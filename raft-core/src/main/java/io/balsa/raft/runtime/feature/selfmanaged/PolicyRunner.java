@@ -129,7 +129,7 @@ final class PolicyRunner {
         }
         long index = core.membershipIndex();
         MembershipChange change = Decision.changeOf(decisions, index);
-        cycle.step(admin.ask(AdminRequest.Change.once(inEffect -> change), core.membership()));
+        cycle.step(admin.ask(AdminRequest.Change.once(_ -> change), core.membership()));
         if (core.membershipIndex() != index) {
             ownChange = true;
             decisions.forEach(this::announce);

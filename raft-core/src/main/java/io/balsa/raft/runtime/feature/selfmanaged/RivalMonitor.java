@@ -68,6 +68,6 @@ public final class RivalMonitor {
     }
 
     public Optional<Problem> problem(long nowNanos) {
-        return Optional.ofNullable(problem).filter(any -> nowNanos - heardNanos < reportedNanos);
+        return Optional.ofNullable(problem).filter(_ -> nowNanos - heardNanos < reportedNanos);
     }
 }

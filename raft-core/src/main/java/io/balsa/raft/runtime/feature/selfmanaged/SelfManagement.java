@@ -267,7 +267,7 @@ public final class SelfManagement implements Duty, MessageFilter {
                         .or(() -> survey.objectsTo(greeting)
                                 ? Optional.of(surveyHealth.otherMembers())
                                 : Optional.empty())
-                        .filter(any -> !hasData)
+                        .filter(_ -> !hasData)
                         .orElse("");
         send(
                 greeting.sender().id(),
@@ -316,9 +316,9 @@ public final class SelfManagement implements Duty, MessageFilter {
         Optional<Problem> atStart = history.bootstrapHealth().problem();
         surveyHealth
                 .problem(nowNanos)
-                .filter(any -> atStart.isEmpty() || atStart.get().kind() == Kind.BOOTSTRAP_INCOMPLETE)
+                .filter(_ -> atStart.isEmpty() || atStart.get().kind() == Kind.BOOTSTRAP_INCOMPLETE)
                 .or(() -> atStart)
-                .filter(any -> !joiner.isRefused(nowNanos))
+                .filter(_ -> !joiner.isRefused(nowNanos))
                 .ifPresent(found::add);
         joiner.problem(obsolete.getAsBoolean(), nowNanos).ifPresent(found::add);
         rivals.problem(nowNanos).ifPresent(found::add);

@@ -43,7 +43,7 @@ record SurveyHealth(RaftCore core, BootstrapSurvey survey, Membership initial, L
                         + nodes + ". Each must be running, reachable in both directions and self-managed"
                         + listens.map(why -> ". Also, " + why).orElse(""));
             case MEMBERS_OBJECT ->
-                awaits(ownState + NOT_YET + survey.objectionOf(refusal.nodes().get(0)));
+                awaits(ownState + NOT_YET + survey.objectionOf(refusal.nodes().getFirst()));
             case LISTENING_WHILE_EMPTY -> awaits(ownState + NOT_YET + listens.orElseThrow());
             case VOTERS_SILENT ->
                 awaits(PARTIAL + "leads only when all initial voters report that they have no more; it waits for "

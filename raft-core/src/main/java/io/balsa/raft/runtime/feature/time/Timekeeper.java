@@ -258,7 +258,7 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
     }
 
     private long minIdleMillis() {
-        return Math.max(FIRST_IDLE_MILLIS, Math.min(MIN_IDLE_MILLIS, countedMillis));
+        return Math.clamp(countedMillis, FIRST_IDLE_MILLIS, MIN_IDLE_MILLIS);
     }
 
     private boolean append(long nowNanos, Cycle cycle) {

@@ -37,7 +37,7 @@ public final class VerdictLog {
     private static Optional<VerdictEntry> entryAt(EntryRun run, long index) {
         try {
             return VerdictEntry.at(run, index);
-        } catch (IllegalArgumentException malformed) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty(); // it may never commit; if it does, the apply thread stops the node there
         }
     }

@@ -78,7 +78,7 @@ public final class Watch<T> extends ReadSlots.Slot<T> implements PendingWatch {
      * not run the read's query.
      */
     public PendingRead<T> asRead() {
-        return new PendingRead<>(index -> request.unchanged, this, this::release, 0, false);
+        return new PendingRead<>(_ -> request.unchanged, this, this::release, 0, false);
     }
 
     @Override

@@ -80,7 +80,7 @@ final class SnapshotHead implements AutoCloseable {
     private void skipManifest(byte[] prefix) throws IOException {
         header.skip(
                 FileManifest.encodedBytes(prefix) - prefix.length,
-                none -> header.read(SnapshotContent.HEADER_BYTES, this::onHeader));
+                _ -> header.read(SnapshotContent.HEADER_BYTES, this::onHeader));
     }
 
     private void onHeader(ByteBuffer bytes) throws IOException {
@@ -104,7 +104,7 @@ final class SnapshotHead implements AutoCloseable {
                 body.read(
                         inSection(SessionSection.HEAD_BYTES),
                         head -> skipSessions(SessionSection.sessionsAfter(head), 0));
-            case ReplicatedState.HASHES -> body.skip(length, none -> nextSection());
+            case ReplicatedState.HASHES -> body.skip(length, _ -> nextSection());
             default -> keep(id, length);
         }
     }
@@ -115,7 +115,7 @@ final class SnapshotHead implements AutoCloseable {
             body.read(
                     inSection(SessionSection.RESULT_BYTES),
                     result -> body.skip(
-                            inSection(SessionSection.bytesAfter(result)), none -> skipSessions(sessions, results - 1)));
+                            inSection(SessionSection.bytesAfter(result)), _ -> skipSessions(sessions, results - 1)));
         } else if (sessions > 0) {
             body.read(
                     inSection(SessionSection.SESSION_BYTES),

@@ -28,7 +28,7 @@ public final class WitnessHealth {
             if (isSecondWitness(membership, second.id())
                     && (status.isLeader() || second.id().equals(self))) {
                 sentences.add("node " + second.id().value() + " gets no vote, because it runs as a witness, and node "
-                        + voting.get(0).value() + " is the group's witness already; restart node "
+                        + voting.getFirst().value() + " is the group's witness already; restart node "
                         + second.id().value() + " as a full replica with an empty directory, or remove it");
             }
         }
@@ -36,7 +36,7 @@ public final class WitnessHealth {
                 membership.voters().stream().filter(id -> !voting.contains(id)).count();
         if (status.isLeader() && !voting.isEmpty() && full < 2) {
             sentences.add((full == 0 ? "no voter" : "only one voter") + " has the state, because node "
-                    + voting.get(0).value() + " is a witness; add or promote a full replica");
+                    + voting.getFirst().value() + " is a witness; add or promote a full replica");
         }
         if (status.isLeader() && status.identity().witness()) {
             followers.stream()

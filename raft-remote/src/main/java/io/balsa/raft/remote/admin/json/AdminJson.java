@@ -69,7 +69,7 @@ public final class AdminJson {
             one.put("address", member.address());
             one.put("role", lower(member.role()));
             one.put("voter", membership.isVoter(member.id()));
-            membership.member(member.id()).filter(Member::witness).ifPresent(witness -> one.put("witness", true));
+            membership.member(member.id()).filter(Member::witness).ifPresent(_ -> one.put("witness", true));
             one.put("standing", lower(member.standing()));
             one.put("priority", member.priority());
             one.put(

@@ -13,7 +13,7 @@ public final class QueryParameters {
         long number;
         try {
             number = Numbers.parseLong(text);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             number = -1;
         }
         if (number < 0) {

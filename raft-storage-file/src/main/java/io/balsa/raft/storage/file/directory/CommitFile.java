@@ -81,7 +81,7 @@ public final class CommitFile implements Closeable {
                     .filter(page -> page.durableVersion() > 0)
                     .map(page -> page.encode(page.durableVersion(), checksum))
                     .toList());
-        } catch (DiskFullException e) {
+        } catch (DiskFullException _) {
             file().force(); // a full copy-on-write file system refuses even an overwrite
         }
     }
@@ -112,7 +112,7 @@ public final class CommitFile implements Closeable {
     /** Replaces a record in memory. A group keeps its slot for good, like its tombstone in the catalog. */
     public synchronized void put(int group, long storeId, CommitRecord record) {
         if (!record.equals(get(group, storeId))) {
-            pageOfGroup.computeIfAbsent(group, any -> pageWithFreeSlot()).put(group, storeId, record);
+            pageOfGroup.computeIfAbsent(group, _ -> pageWithFreeSlot()).put(group, storeId, record);
         }
     }
 
@@ -131,8 +131,8 @@ public final class CommitFile implements Closeable {
     /** Makes all records durable. Does no I/O if none has changed. */
     public void syncUnlessFull() throws IOException {
         try {
-            syncPages(page -> true);
-        } catch (DiskFullException e) {
+            syncPages(_ -> true);
+        } catch (DiskFullException _) {
             // The pages stay dirty for the next call.
         }
     }

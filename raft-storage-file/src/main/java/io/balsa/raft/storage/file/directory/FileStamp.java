@@ -101,7 +101,7 @@ public final class FileStamp {
     public static NodeIdentity identityOf(ByteBuffer block) {
         byte[] name = new byte[NodeIdentity.MAX_CLUSTER_LENGTH];
         block.get(NAME_AT, name);
-        int length = Math.max(0, Math.min(block.getInt(NAME_LENGTH_AT), name.length));
+        int length = Math.clamp(block.getInt(NAME_LENGTH_AT), 0, name.length);
         block.position(BYTES);
         return new NodeIdentity(
                 new String(Arrays.copyOf(name, length), StandardCharsets.US_ASCII),

@@ -37,7 +37,7 @@ public record IdentityFile(NodeIdentity identity, Membership initialMembership, 
         long covered = snapshot.map(SnapshotInfo::index).orElse(0L);
         Membership latest = memberships.stream()
                 .filter(entry -> entry.index() > covered)
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .map(IdentityFile::membershipIn)
                 .or(() -> snapshot.map(SnapshotInfo::membership))
                 .orElse(initialMembership);

@@ -25,7 +25,7 @@ public final class InspectedDisk implements ReadOnlyDisk {
     private final Disk disk;
     private final List<String> unpublished;
     private final boolean inUse;
-    private LongConsumer counter = bytes -> {};
+    private LongConsumer counter = _ -> {};
 
     /**
      * Wraps a disk without accessing it. {@code unpublished} holds the final names of the files that still have

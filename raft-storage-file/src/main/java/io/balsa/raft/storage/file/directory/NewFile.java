@@ -55,7 +55,7 @@ public final class NewFile {
     public static DiskFile createTemporary(Disk disk, String name) throws IOException {
         try {
             return disk.create(name + FileNames.TEMPORARY);
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             disk.delete(name + FileNames.TEMPORARY);
             return disk.create(name + FileNames.TEMPORARY);
         }

@@ -85,7 +85,7 @@ public final class Reserve {
     private DiskFile createOrAdopt() throws IOException {
         try {
             return disk.create(name);
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             return disk.open(name); // it could not be deleted
         }
     }

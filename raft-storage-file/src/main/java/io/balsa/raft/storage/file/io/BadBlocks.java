@@ -81,7 +81,7 @@ public final class BadBlocks {
         try {
             file.readAll(block, position);
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -65,7 +65,7 @@ public final class FileLocks {
                 return Optional.of(() -> release(key, channel));
             }
             channel.close();
-        } catch (OverlappingFileLockException e) {
+        } catch (OverlappingFileLockException _) {
             KEPT_OPEN.put(attempt, channel);
         } catch (IOException | RuntimeException | Error e) {
             Closing.after(e, channel);

@@ -19,7 +19,7 @@ public final class Obsolete {
         try {
             disk.rename(from, to);
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // reuse only saves time
         }
     }

@@ -138,7 +138,7 @@ public final class Examination {
                 log.counts().tornRuns(),
                 log.counts().closed(),
                 memberships.stream()
-                        .reduce((earlier, later) -> later)
+                        .reduce((_, later) -> later)
                         .map(entry ->
                                 new StoreReport.LoggedMembership(entry.position(), IdentityFile.membershipIn(entry))));
     }

@@ -54,7 +54,7 @@ final class LogRecovery {
         if (names.isEmpty()) {
             throw corrupt(FileNames.segment(0), 0, "the segment is missing");
         }
-        startAt(readHeader(names.get(0)));
+        startAt(readHeader(names.getFirst()));
         while (replay(active())) {
             endsWithContinued = true;
             enter(requireSegmentAt(end, names));
@@ -103,7 +103,7 @@ final class LogRecovery {
         List<String> names = segmentsOf(files);
         if (!replayedSegments.isEmpty()) {
             visitRecords(active(), end, tail);
-            searchTail(header -> {});
+            searchTail(_ -> {});
         }
         List<String> laterNames = names.subList(Math.min(replayedSegments.size(), names.size()), names.size());
         for (String name : laterNames) {
@@ -127,7 +127,7 @@ final class LogRecovery {
     }
 
     private SegmentHeader active() {
-        return replayedSegments.get(replayedSegments.size() - 1);
+        return replayedSegments.getLast();
     }
 
     /**

@@ -52,7 +52,7 @@ final class LogSegments {
     }
 
     private String activeName() {
-        return FileNames.segment(segments.get(segments.size() - 1).base());
+        return FileNames.segment(segments.getLast().base());
     }
 
     /**

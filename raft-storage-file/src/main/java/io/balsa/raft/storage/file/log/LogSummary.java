@@ -25,11 +25,11 @@ final class LogSummary {
 
     /** Adds a run, which replaces all entries from its first index on. */
     void add(EntryRun run) {
-        while (!termStarts.isEmpty() && termStarts.get(termStarts.size() - 1).index() >= run.firstIndex()) {
-            termStarts.remove(termStarts.size() - 1);
+        while (!termStarts.isEmpty() && termStarts.getLast().index() >= run.firstIndex()) {
+            termStarts.removeLast();
         }
-        while (!memberships.isEmpty() && memberships.get(memberships.size() - 1).index() >= run.firstIndex()) {
-            memberships.remove(memberships.size() - 1);
+        while (!memberships.isEmpty() && memberships.getLast().index() >= run.firstIndex()) {
+            memberships.removeLast();
         }
         if (run.firstIndex() <= base.index()) {
             // This run replaced the base entry, whose term is now unknown, so the run's first entry becomes the base.
@@ -46,7 +46,7 @@ final class LogSummary {
     }
 
     private long lastTerm() {
-        return termStarts.get(termStarts.size() - 1).term();
+        return termStarts.getLast().term();
     }
 
     /** The position before the first entry. */

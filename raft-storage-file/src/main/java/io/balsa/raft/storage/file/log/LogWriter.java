@@ -100,7 +100,7 @@ final class LogWriter implements Closeable {
     private void endOversizedSegment(long hardStateVersion) throws IOException {
         try {
             continueInNextSegment(last, hardStateVersion);
-        } catch (DiskFullException e) {
+        } catch (DiskFullException _) {
             // The next check tries again.
         }
     }

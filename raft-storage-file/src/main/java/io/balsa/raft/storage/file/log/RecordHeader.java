@@ -108,7 +108,7 @@ public record RecordHeader(
     Optional<EntryRun> runOf(ByteBuffer body) {
         try {
             return Optional.of(EntryRun.decode(body)).filter(run -> run.checksum() == bodyChecksum);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -45,7 +45,7 @@ record RecoveredLog(
     record Counts(long runs, int tornRuns, boolean closed) {}
 
     SegmentHeader active() {
-        return segments.get(segments.size() - 1);
+        return segments.getLast();
     }
 
     /**
@@ -61,10 +61,10 @@ record RecoveredLog(
         }
         String problem = "the log begins after entry " + base.index() + ", and no intact snapshot covers that entry";
         if (corruption.isEmpty()) {
-            String file = FileNames.segment(segments.get(0).base());
+            String file = FileNames.segment(segments.getFirst().base());
             throw Corruption.of(disk, file, 0, base.index(), problem + ": a file is missing");
         }
-        CorruptionException first = corruption.get(0);
+        CorruptionException first = corruption.getFirst();
         throw Corruption.of(disk, first.file(), first.offset(), base.index(), first.problem() + "; " + problem);
     }
 

@@ -104,7 +104,7 @@ public record RepairMarker(LogPosition promised, Phase phase) {
             return Optional.of(block.getInt())
                     .filter(code -> code >= 0 && code < PHASE_CODES.size())
                     .map(code -> new RepairMarker(promised, PHASE_CODES.get(code)));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

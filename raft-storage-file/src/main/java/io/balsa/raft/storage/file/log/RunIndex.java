@@ -199,7 +199,7 @@ public final class RunIndex {
             rows--;
             settledRows = Math.min(settledRows, rows);
             if (!staged.isEmpty()) {
-                staged.remove(staged.size() - 1);
+                staged.removeLast();
             }
         }
     }

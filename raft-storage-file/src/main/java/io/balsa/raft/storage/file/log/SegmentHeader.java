@@ -71,7 +71,7 @@ public record SegmentHeader(NodeIdentity identity, long base, LogPosition previo
             long base = block.getLong();
             LogPosition previousEntry = LogBase.decode(block);
             return Optional.of(new SegmentHeader(identity, base, previousEntry, block.getInt(), block.getInt() == 1));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -72,7 +72,7 @@ final class SpareSegments {
         try (DiskFile file = disk.open(segment)) {
             long bytes = file.size();
             return Preallocation.isReusableSize(bytes, segmentBytes) ? bytes : 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return 0; // the segment is deleted instead
         }
     }

@@ -117,7 +117,7 @@ public final class StoredLog implements Closeable {
     }
 
     private long termAt(long entry) throws IOException {
-        return read(entry, entry, 1).get(0).term();
+        return read(entry, entry, 1).getFirst().term();
     }
 
     /**

@@ -89,7 +89,7 @@ final class TailCleanup {
     /** Zeroes the torn tail, so that a later recovery cannot mistake any of it for a record. */
     private boolean clear(DiskFile file, long from) throws IOException {
         long size = Math.min(file.size(), log.endOfTornTail() - log.active().base());
-        int blockBytes = (int) Math.max(0, Math.min(BLOCK_BYTES, size - from));
+        int blockBytes = Math.clamp(size - from, 0, BLOCK_BYTES);
         ByteBuffer block = ByteBuffer.allocate(blockBytes);
         ByteBuffer zeros = ByteBuffer.allocate(blockBytes);
         BadBlocks bad = new BadBlocks();

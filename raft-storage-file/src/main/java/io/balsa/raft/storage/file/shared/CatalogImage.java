@@ -40,7 +40,7 @@ public record CatalogImage(
 
     static CatalogImage empty() {
         return new CatalogImage(
-                0, WalMark.startOf(0), WalMark.startOf(0), new TreeMap<>(), SharedNames.CATALOGS.get(0));
+                0, WalMark.startOf(0), WalMark.startOf(0), new TreeMap<>(), SharedNames.CATALOGS.getFirst());
     }
 
     /** An atomic change of the catalog. */
@@ -158,7 +158,7 @@ public record CatalogImage(
     static CorruptionException lost(Disk disk) {
         return Corruption.of(
                 disk,
-                SharedNames.CATALOGS.get(0),
+                SharedNames.CATALOGS.getFirst(),
                 0,
                 0,
                 "the newest terms and votes are lost from both copies of the catalog");

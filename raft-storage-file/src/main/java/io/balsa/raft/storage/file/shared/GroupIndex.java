@@ -68,7 +68,7 @@ public final class GroupIndex {
     }
 
     synchronized long lastIndex() {
-        return runs.isEmpty() ? base.index() : runs.get(runs.size() - 1).last();
+        return runs.isEmpty() ? base.index() : runs.getLast().last();
     }
 
     synchronized long liveBytes() {
@@ -120,7 +120,7 @@ public final class GroupIndex {
      * the collector leaves in its place. The next append then truncates the runs durably.
      */
     synchronized void truncateCorrupt(long index) {
-        LogPosition last = runs.get(runs.size() - 1).lastPosition();
+        LogPosition last = runs.getLast().lastPosition();
         update(entry -> entry.withPromisedAtLeast(last));
         drop(slotOf(index), runs.size());
     }

@@ -190,8 +190,8 @@ final class GroupOpening {
                         snapshots.newest(),
                         isRepairing() ? entry.promised() : log.last());
             }
-            if (index.markCorrupt(unreadable.get(0))) { // otherwise WalCollector has just moved the run
-                throw unreadable.get(0).corruption(store.context.disk(), id);
+            if (index.markCorrupt(unreadable.getFirst())) { // otherwise WalCollector has just moved the run
+                throw unreadable.getFirst().corruption(store.context.disk(), id);
             }
         }
     }

@@ -90,8 +90,8 @@ public final class GroupStorage implements Storage, StagedCreation, EarlyCompact
                             this),
                     state.snapshot().map(SnapshotInfo::sizeBytes).orElse(0L));
             recordSyncedSnapshot(state.snapshot().map(SnapshotInfo::index).orElse(0L));
-            state.snapshot().ifPresent(any -> store.groupsWithSnapshots.add(id));
-            index.corrupt().ifPresent(foundMeanwhile -> store.possiblyCorruptGroups.add(id));
+            state.snapshot().ifPresent(_ -> store.groupsWithSnapshots.add(id));
+            index.corrupt().ifPresent(_ -> store.possiblyCorruptGroups.add(id));
             return state;
         } catch (IOException e) {
             throw store.failure("open group " + id, e);

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 record ReplayedLog(LogPosition base, List<WalRun> runs) {
 
     LogPosition last() {
-        return runs.isEmpty() ? base : runs.get(runs.size() - 1).lastPosition();
+        return runs.isEmpty() ? base : runs.getLast().lastPosition();
     }
 
     ReplayedLog after(LogPosition position) {
@@ -57,7 +57,7 @@ record ReplayedLog(LogPosition base, List<WalRun> runs) {
     List<LogPosition> termStarts() {
         List<LogPosition> starts = new ArrayList<>();
         for (WalRun run : runs) {
-            if (starts.isEmpty() || starts.get(starts.size() - 1).term() != run.term()) {
+            if (starts.isEmpty() || starts.getLast().term() != run.term()) {
                 starts.add(new LogPosition(Math.max(run.first(), base.index() + 1), run.term()));
             }
         }
@@ -83,6 +83,6 @@ record ReplayedLog(LogPosition base, List<WalRun> runs) {
      * Whether the owner is the only voter in the latest readable membership, so that no peer could supply lost entries.
      */
     boolean isSoleVoter(WalSegments segments, IdentityFile owner, Optional<SnapshotInfo> snapshot) throws IOException {
-        return owner.isSoleVoter(memberships(segments, corrupt -> {}), snapshot);
+        return owner.isSoleVoter(memberships(segments, _ -> {}), snapshot);
     }
 }

@@ -57,7 +57,7 @@ public final class WalCollector {
         long budget = Math.min(STEP_BYTES, segmentBytes / 4)
                 + 2 * store.writer.takeAppendedBytes(); // collect faster than the groups append
         while (budget > 0 && isDue()) {
-            WalSegments.Sealed oldest = store.segments.sealed().get(0);
+            WalSegments.Sealed oldest = store.segments.sealed().getFirst();
             if (store.segments.liveBytes(oldest.number()) == 0) {
                 retire(oldest);
                 budget -= segmentBytes / 4;
@@ -66,7 +66,7 @@ public final class WalCollector {
             } else {
                 try {
                     budget -= copy(oldest.number(), Math.min(budget, STEP_BYTES));
-                } catch (StorageFullException e) {
+                } catch (StorageFullException _) {
                     return false; // hasRoom reports the full disk to the groups
                 }
             }
@@ -79,7 +79,7 @@ public final class WalCollector {
         if (sealed.isEmpty()) {
             return false;
         }
-        int oldest = sealed.get(0).number();
+        int oldest = sealed.getFirst().number();
         long live = sealed.stream()
                 .mapToLong(segment -> store.segments.liveBytes(segment.number()))
                 .sum();

@@ -79,7 +79,7 @@ record WalHeader(WalMark at, long synced, long catalogVersion, int length, int b
         try {
             return Optional.of(EntryRun.decode(body))
                     .filter(run -> run.checksum() == bodyChecksum && label.describes(run));
-        } catch (IllegalArgumentException corrupt) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -76,8 +76,7 @@ final class WalReplay {
                 if (!isCorrupt(found)) {
                     break;
                 }
-                corruption.computeIfAbsent(
-                        end.segment(), segment -> corruptionAt(end.offset(), "the log record is corrupt"));
+                corruption.computeIfAbsent(end.segment(), _ -> corruptionAt(end.offset(), "the log record is corrupt"));
             }
             if (found.isPresent()) {
                 replayRecord(found.get().header(), body);
@@ -187,7 +186,7 @@ final class WalReplay {
         if (!label.isValidRun()) {
             throw corruptionAt(record.offset, "the log record has an invalid index or term");
         }
-        NavigableMap<Long, WalRun> log = runs.computeIfAbsent(label.group(), id -> new TreeMap<>());
+        NavigableMap<Long, WalRun> log = runs.computeIfAbsent(label.group(), _ -> new TreeMap<>());
         if (label.kind() == WalLabel.RUN) {
             truncate(log, label.first());
         }

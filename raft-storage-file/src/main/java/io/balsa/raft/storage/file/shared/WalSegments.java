@@ -75,7 +75,7 @@ final class WalSegments implements Closeable {
     }
 
     void addLiveBytes(int segment, long bytes) {
-        liveBytes.computeIfAbsent(segment, number -> new AtomicLong()).addAndGet(bytes);
+        liveBytes.computeIfAbsent(segment, _ -> new AtomicLong()).addAndGet(bytes);
     }
 
     long liveBytes(int segment) {

@@ -178,7 +178,7 @@ final class WalWriter implements Closeable {
                     if (Preallocation.exceedsSegment(allocated, segmentBytes)) {
                         continueInNextSegment(WalLabel.RUN);
                     }
-                } catch (DiskFullException e) {
+                } catch (DiskFullException _) {
                     // The collector's next step tries again.
                 }
             });

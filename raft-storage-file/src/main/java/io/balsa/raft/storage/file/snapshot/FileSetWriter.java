@@ -86,7 +86,7 @@ final class FileSetWriter {
         if (disk.linkFrom(file.linkSource().get(), TEMPORARY)) {
             return adoptLink(file);
         }
-        FileManifest.Entry entry = file.scan(block -> progress.step());
+        FileManifest.Entry entry = file.scan(_ -> progress.step());
         return hasIntactCopy(entry) ? entry : copy(file);
     }
 
@@ -95,7 +95,7 @@ final class FileSetWriter {
         Optional<FileManifest.Entry> known = key.map(entriesByKey::get);
         FileManifest.Entry entry;
         try (DiskFile linked = disk.open(TEMPORARY)) {
-            entry = known.isPresent() ? known.get().withName(file.name()) : file.scan(block -> progress.step());
+            entry = known.isPresent() ? known.get().withName(file.name()) : file.scan(_ -> progress.step());
             if (key.filter(corruptKeys::contains).isPresent() || linked.size() != entry.length()) {
                 String finding = "the state machine's file " + file.name()
                         + " is corrupt, or was modified although it is declared immutable";

@@ -37,7 +37,7 @@ final class ManifestFile {
             // describe() computes the size and checksum that the manifest implies.
             return Optional.of(FileManifest.read(new ByteArrayInputStream(bytes.array(), 0, bytes.limit())))
                     .filter(manifest -> manifest.describe(header.info()).equals(header.info()));
-        } catch (IOException corrupt) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

@@ -100,7 +100,7 @@ record SnapshotHeader(NodeIdentity identity, SnapshotInfo info, int format) {
                     identity,
                     new SnapshotInfo(last, membershipIndex, Membership.decode(membership), sizeBytes, checksum),
                     FileStamp.formatOf(block)));
-        } catch (IllegalArgumentException | BufferUnderflowException e) {
+        } catch (IllegalArgumentException | BufferUnderflowException _) {
             return Optional.empty();
         }
     }

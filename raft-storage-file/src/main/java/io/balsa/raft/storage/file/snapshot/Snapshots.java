@@ -248,7 +248,7 @@ public final class Snapshots implements Closeable {
             if (hasPoolFiles || pool.isPrepared()) { // a prepared pool may have gained files since the last listing
                 pool.collect(disk.list(), coveredIndex());
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // An unused pool file does no harm, and the next snapshot or startup deletes it.
         }
     }

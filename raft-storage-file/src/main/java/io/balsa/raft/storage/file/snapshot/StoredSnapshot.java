@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 public abstract sealed class StoredSnapshot implements SnapshotSource permits SnapshotReader, FileSetReader {
 
     final Disk disk;
-    private Consumer<CorruptionException> listener = corruption -> {};
+    private Consumer<CorruptionException> listener = _ -> {};
 
     StoredSnapshot(Disk disk) {
         this.disk = disk;

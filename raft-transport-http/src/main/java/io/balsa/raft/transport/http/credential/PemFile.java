@@ -120,7 +120,7 @@ public final class PemFile {
             return !CertificateFactory.getInstance("X.509")
                     .generateCertificates(new ByteArrayInputStream(bytes))
                     .isEmpty();
-        } catch (CertificateException e) {
+        } catch (CertificateException _) {
             return false;
         }
     }

@@ -53,7 +53,7 @@ public final class ApplicationExecutor {
             return Optional.ofNullable(exchange.getHttpContext())
                     .map(HttpContext::getServer)
                     .map(HttpServer::getExecutor);
-        } catch (UnsupportedOperationException e) {
+        } catch (UnsupportedOperationException _) {
             return Optional.empty();
         }
     }

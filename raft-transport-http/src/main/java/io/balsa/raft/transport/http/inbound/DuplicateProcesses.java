@@ -139,7 +139,7 @@ public final class DuplicateProcesses {
         if (rivals.size() == MAX_PROCESSES && !rivals.containsKey(keyOf(hello))) {
             rivals.remove(rivals.keySet().iterator().next());
         }
-        return rivals.computeIfAbsent(keyOf(hello), key -> new Rival(hello, nowNanos));
+        return rivals.computeIfAbsent(keyOf(hello), _ -> new Rival(hello, nowNanos));
     }
 
     /** One sentence for each second process that is still trying to connect. */

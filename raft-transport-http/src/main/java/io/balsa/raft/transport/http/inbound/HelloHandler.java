@@ -118,7 +118,7 @@ public final class HelloHandler {
         }
         return hello.session()
                 .filter(session -> !streams.isActive(session))
-                .map(session -> new Refusal(Hello.WRONG_PEER, NO_ACTIVE_STREAM));
+                .map(_ -> new Refusal(Hello.WRONG_PEER, NO_ACTIVE_STREAM));
     }
 
     private void refuse(HttpExchange exchange, Refusal refusal, String client) throws IOException {

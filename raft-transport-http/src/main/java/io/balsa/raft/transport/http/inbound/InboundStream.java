@@ -165,7 +165,7 @@ final class InboundStream {
         boolean locked = false;
         try {
             locked = deliveryLock.tryLock(MAX_DELIVERY_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         try {

@@ -66,7 +66,7 @@ public final class InboundStreams {
             }
             try {
                 wait();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 throw new InterruptedIOException("the stream was ended by this server");
             }
         }

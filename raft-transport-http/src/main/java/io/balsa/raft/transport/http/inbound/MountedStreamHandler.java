@@ -48,7 +48,7 @@ public final class MountedStreamHandler implements HttpHandler {
                 return;
             }
             reader.ended.await();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the server's thread was interrupted");
         }

@@ -38,7 +38,7 @@ public final class ServerThreads extends ThreadPoolExecutor {
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
                 new NamedThreads(namePrefix),
-                (work, threads) -> {
+                (_, threads) -> {
                     ((ServerThreads) threads).endOldestNotAdmitted();
                     throw new RejectedExecutionException("too many requests"); // closes this connection
                 });

@@ -117,7 +117,7 @@ public final class StandaloneServer {
         }
         try (Socket probe = new Socket()) {
             probe.bind(new InetSocketAddress(address.getAddress(), 0));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "this machine has no such address; use one of its own, or 0.0.0.0 for all";
         }
         boolean mayBeForbidden = address.getPort() < 1024 && !message.contains("in use");

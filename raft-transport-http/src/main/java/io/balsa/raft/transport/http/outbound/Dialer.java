@@ -69,7 +69,7 @@ public final class Dialer {
         return task -> {
             try {
                 threads.execute(task);
-            } catch (RejectedExecutionException e) {
+            } catch (RejectedExecutionException _) {
                 task.run();
             }
         };
@@ -177,7 +177,7 @@ public final class Dialer {
                 throw new HelloRefusedException("this address belongs to node " + responder.value());
             }
             return Hello.parseHex(response.headers().firstValue(Hello.SESSION).orElse(""));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new HelloRefusedException("the peer is not a Raft server");
         }
     }
@@ -191,7 +191,7 @@ public final class Dialer {
         }
         try {
             return response.headers().firstValue(Hello.INCARNATION).map(Hello::parseHex);
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return Optional.empty();
         }
     }
@@ -212,7 +212,7 @@ public final class Dialer {
                     .firstValue(Hello.MAX_FRAME)
                     .map(Integer::parseInt)
                     .orElse(Frame.MAX_BYTES);
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return Frame.MAX_BYTES;
         }
     }

@@ -132,7 +132,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     private void runOnExecutor(Runnable work) {
         try {
             executor.execute(work);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             close(); // the transport is being closed
         }
     }
@@ -185,7 +185,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
         Flow.Subscriber<? super ByteBuffer> client = Objects.requireNonNull(subscriber.get(), "subscriber");
         try {
             client.onNext(buffer);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             cancel(); // the sender sees a lost connection, never an exception
         }
     }

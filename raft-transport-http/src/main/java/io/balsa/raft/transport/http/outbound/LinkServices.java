@@ -59,7 +59,7 @@ public record LinkServices(
     FrameQueue newQueue(StreamKind kind) {
         Map<Lane, Integer> lanes = new EnumMap<>(options.limits().queueBytes());
         lanes.keySet().removeIf(lane -> !FrameType.of(lane).isAllowedOn(kind));
-        lanes.replaceAll((lane, configured) -> options.limits().queueBytes(lane));
+        lanes.replaceAll((lane, _) -> options.limits().queueBytes(lane));
         return new FrameQueue(lanes);
     }
 

@@ -48,7 +48,7 @@ final class NameCache {
     private static Optional<Integer> parse(@Nullable String value, Function<String, Integer> parser) {
         try {
             return Optional.ofNullable(value).map(parser);
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return Optional.empty();
         }
     }

@@ -379,7 +379,7 @@ public final class OutboundLink {
         usesOldCertificate = false;
         onTimer(
                 stream,
-                (response, failure) -> onEnded(
+                (_, failure) -> onEnded(
                         current, failure == null ? "the peer ended the stream" : DialFailure.describe(failure)));
     }
 

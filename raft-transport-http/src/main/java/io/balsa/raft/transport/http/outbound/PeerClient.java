@@ -56,7 +56,7 @@ final class PeerClient {
     CompletableFuture<HttpResponse<Void>> send(Supplier<HttpRequest> request) {
         CompletableFuture<HttpResponse<Void>> response = new CompletableFuture<>();
         FutureTask<?> task = new FutureTask<>(() -> exchange(request, response), response);
-        var _ = response.whenComplete((result, failure) -> {
+        var _ = response.whenComplete((_, _) -> {
             if (response.isCancelled()) {
                 task.cancel(true);
             }

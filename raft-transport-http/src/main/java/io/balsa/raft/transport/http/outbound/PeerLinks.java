@@ -72,7 +72,7 @@ public final class PeerLinks implements StreamListener, ListedPeers {
         List<NodeId> before =
                 links.keySet().stream().filter(addresses::isMember).toList();
         addresses.members(usable);
-        listed = usable.stream().collect(Collectors.toMap(Member::id, Member::address, (first, last) -> last));
+        listed = usable.stream().collect(Collectors.toMap(Member::id, Member::address, (_, last) -> last));
         removeIf(peer -> before.contains(peer) ? !addresses.isMember(peer) : hasNoAddress(peer));
         usable.stream()
                 .map(Member::id)
@@ -133,7 +133,7 @@ public final class PeerLinks implements StreamListener, ListedPeers {
                     peer,
                     Address.ofPeer(advertised, services.options().security().tls())
                             .toString());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             LOG.debug(
                     "node={} ignoring the invalid address of node {}: {}",
                     self.value(),

@@ -89,9 +89,9 @@ final class PeerLossDetector {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(resolved, CONNECT_TIMEOUT_MILLIS);
             return false;
-        } catch (ConnectException e) {
+        } catch (ConnectException _) {
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -19,7 +19,7 @@ public final class ReconnectTime {
         String host;
         try {
             host = Address.ofPeer(address, options.security().tls()).host();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Duration.ZERO;
         }
         Duration pause = options.reconnect().max();
@@ -45,7 +45,7 @@ public final class ReconnectTime {
         }
         try {
             return InetAddress.getByName(host).isLoopbackAddress(); // only parses a literal in brackets
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return false;
         }
     }

@@ -32,7 +32,7 @@ final class ReverseDnsCheck {
                         taken.toMillis(),
                         peer.host());
             }
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             // the link reports this when it dials
         }
     }

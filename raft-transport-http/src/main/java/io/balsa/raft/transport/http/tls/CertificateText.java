@@ -32,14 +32,14 @@ public final class CertificateText {
                             .filter(name -> Objects.equals(name.get(0), kind))
                             .map(name -> String.valueOf(name.get(1)))
                             .toList();
-        } catch (CertificateParsingException e) {
+        } catch (CertificateParsingException _) {
             return List.of();
         }
     }
 
     /** Explains why a chain was rejected, in a phrase that begins with "its". */
     static String describeRejection(List<X509Certificate> chain, CertificateException reason) {
-        String prefix = "its certificate (" + subjectOf(chain.get(0)) + ") ";
+        String prefix = "its certificate (" + subjectOf(chain.getFirst()) + ") ";
         for (Throwable cause = reason; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateExpiredException
                     || cause instanceof CertificateNotYetValidException
@@ -54,7 +54,7 @@ public final class CertificateText {
     static Optional<String> outsideValidity(List<X509Certificate> chain) {
         Instant now = Instant.now();
         for (X509Certificate certificate : chain) {
-            String prefix = (certificate.equals(chain.get(0)) ? "its certificate (" : "its issuer's certificate (")
+            String prefix = (certificate.equals(chain.getFirst()) ? "its certificate (" : "its issuer's certificate (")
                     + subjectOf(certificate) + ") ";
             if (now.isAfter(certificate.getNotAfter().toInstant())) {
                 return Optional.of(

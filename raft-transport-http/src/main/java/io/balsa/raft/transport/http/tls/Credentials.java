@@ -59,7 +59,7 @@ record Credentials(
                 }
             }
             throw new IOException(
-                    "the private key does not match the certificate of " + CertificateText.subjectOf(chain.get(0)));
+                    "the private key does not match the certificate of " + CertificateText.subjectOf(chain.getFirst()));
         } catch (GeneralSecurityException e) {
             throw new IOException("the certificate or its key cannot be used: " + e.getMessage(), e);
         }
@@ -86,7 +86,7 @@ record Credentials(
         try {
             certificate.verify(issuer.getPublicKey());
             return true;
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }
@@ -106,7 +106,7 @@ record Credentials(
             signature.initVerify(publicKey);
             signature.update(sample);
             return signature.verify(signed);
-        } catch (InvalidKeyException | SignatureException e) {
+        } catch (InvalidKeyException | SignatureException _) {
             return false; // the keys differ in algorithm or size
         }
     }

@@ -68,7 +68,7 @@ public final class KeyStoreCredentials implements CredentialSource {
         if (key == null) {
             throw new IOException("no private key found");
         }
-        X509Certificate last = chain.get(chain.size() - 1);
+        X509Certificate last = chain.getLast();
         if (chain.size() > 1 && last.getIssuerX500Principal().equals(last.getSubjectX500Principal())) {
             authorities.add(last);
         }

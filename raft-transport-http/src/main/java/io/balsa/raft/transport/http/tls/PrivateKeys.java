@@ -35,7 +35,7 @@ final class PrivateKeys {
             try {
                 return Optional.of(
                         KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(toPkcs8(encoded))));
-            } catch (GeneralSecurityException e) {
+            } catch (GeneralSecurityException _) {
                 // not of this algorithm
             }
         }

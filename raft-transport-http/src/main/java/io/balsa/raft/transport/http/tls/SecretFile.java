@@ -68,8 +68,8 @@ final class SecretFile {
         List<String> nonEmpty = lines.stream().filter(line -> !line.isEmpty()).toList();
         if (nonEmpty.size() == 1
                 && secrets.isEmpty()
-                && !NEVER_RANDOM.matcher(nonEmpty.get(0)).matches()) {
-            secrets.add(requireValid(file + ": ", nonEmpty.get(0)));
+                && !NEVER_RANDOM.matcher(nonEmpty.getFirst()).matches()) {
+            secrets.add(requireValid(file + ": ", nonEmpty.getFirst()));
             LOG.warn(
                     "The only line of {} looks like a comment but is used as the shared secret; if it is one, anyone can"
                             + " guess it. Replace it with the output of 'openssl rand -hex 32'",

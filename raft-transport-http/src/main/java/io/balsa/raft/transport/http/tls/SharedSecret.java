@@ -53,7 +53,7 @@ public record SharedSecret(Path file) implements CredentialSource {
             KeyPair pair = generator.generateKeyPair();
             String name = "shared secret";
             X509Certificate certificate = new CertificateTemplate(
-                            proof(secrets.get(0), pair.getPublic()), name, Instant.EPOCH, NEVER, pair.getPublic())
+                            proof(secrets.getFirst(), pair.getPublic()), name, Instant.EPOCH, NEVER, pair.getPublic())
                     .signedBy(name, pair.getPrivate());
             return new Credentials(
                     pair.getPrivate(),

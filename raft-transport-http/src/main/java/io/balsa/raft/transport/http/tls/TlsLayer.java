@@ -49,7 +49,7 @@ public final class TlsLayer {
     private volatile @Nullable Credentials credentials; // null if the application supplied its own context
     private final Map<String, NodeId> expectedPeers = Collections.synchronizedMap(new LinkedHashMap<>());
     private volatile @Nullable NodeIdentity self; // null before the transport is started
-    private volatile BiConsumer<String, String> refusals = (client, reason) -> {};
+    private volatile BiConsumer<String, String> refusals = (_, _) -> {};
     private byte[] loadedDigest = {};
 
     /** Loads the credentials. An exception has a message for operators. */
@@ -114,10 +114,10 @@ public final class TlsLayer {
     }
 
     private Optional<String> problemOf(Credentials candidate) {
-        X509Certificate own = candidate.chain().get(0);
+        X509Certificate own = candidate.chain().getFirst();
         // A chain may carry an expired certificate that validation does not need, such as an old cross-signature.
         Optional<String> invalid = CertificateText.outsideValidity(List.of(own))
-                .or(() -> CertificateText.outsideValidity(candidate.chain()).filter(reason -> !isTrusted(candidate)));
+                .or(() -> CertificateText.outsideValidity(candidate.chain()).filter(_ -> !isTrusted(candidate)));
         if (invalid.isPresent()) {
             return invalid;
         }
@@ -132,7 +132,7 @@ public final class TlsLayer {
                             own.chain().toArray(X509Certificate[]::new),
                             own.key().getAlgorithm());
             return true;
-        } catch (CertificateException e) {
+        } catch (CertificateException _) {
             return false;
         }
     }
@@ -150,14 +150,14 @@ public final class TlsLayer {
                 digest.update(CredentialFile.readAllBytes(file));
             }
             return digest.digest();
-        } catch (GeneralSecurityException | IOException e) {
+        } catch (GeneralSecurityException | IOException _) {
             return new byte[0];
         }
     }
 
     /** This node's certificate; empty if the application supplied its own context. */
     Optional<X509Certificate> ownCertificate() {
-        return Optional.ofNullable(credentials).map(current -> current.chain().get(0));
+        return Optional.ofNullable(credentials).map(current -> current.chain().getFirst());
     }
 
     /** Creates a client's context. Each HTTP client needs a new one, because a context caches sessions with old certificates. */
@@ -183,7 +183,7 @@ public final class TlsLayer {
         RenewingCredentials credentials = new RenewingCredentials(source, Duration.ofSeconds(10));
         SSLContext context = contextOf(
                 new RenewingKeys(credentials),
-                new RenewingTrust(credentials, (certificate, engine) -> Optional.empty(), (peer, reason) -> {}));
+                new RenewingTrust(credentials, (_, _) -> Optional.empty(), (_, _) -> {}));
         RENEWING.put(context, credentials);
         return context;
     }
@@ -271,7 +271,7 @@ public final class TlsLayer {
         try {
             Certificate[] presented = session.getPeerCertificates();
             return Arrays.copyOf(presented, presented.length, X509Certificate[].class);
-        } catch (SSLPeerUnverifiedException e) {
+        } catch (SSLPeerUnverifiedException _) {
             return new X509Certificate[0];
         }
     }

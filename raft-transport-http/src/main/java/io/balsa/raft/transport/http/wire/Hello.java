@@ -81,7 +81,7 @@ public record Hello(
                 read(header, TO, Hello::parseNode),
                 read(header, STREAM, label -> StreamKind.labelled(label).orElseThrow(IllegalArgumentException::new)),
                 read(header, INCARNATION, Hello::parseHex),
-                header.apply(SESSION).map(ignored -> read(header, SESSION, Hello::parseHex)),
+                header.apply(SESSION).map(_ -> read(header, SESSION, Hello::parseHex)),
                 header.apply(ADDRESS).filter(address -> address.length() <= Member.MAX_ADDRESS_LENGTH));
     }
 
@@ -107,7 +107,7 @@ public record Hello(
             return parser.apply(value);
         } catch (MalformedHeaderException e) {
             throw e;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new MalformedHeaderException("the header '" + name + "' is malformed");
         }
     }
