@@ -1,8 +1,8 @@
 package io.balsa.raft;
 
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.runtime.NodeRuntime;
-import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.internal.node.NodeRuntime;
+import io.balsa.raft.internal.runtime.agent.Seams;
 
 /** Gives the benchmarks the package-private step by which a host builds its replicas. */
 public final class HostedReplicas {

@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import java.util.function.Supplier;
 
 /**

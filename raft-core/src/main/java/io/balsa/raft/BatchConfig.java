@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-import io.balsa.raft.compact.SettingChecks;
+import io.balsa.raft.internal.shared.support.SettingChecks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.balsa.raft;
 
-import io.balsa.raft.async.RelayFuture;
-import io.balsa.raft.async.SessionQueues;
+import io.balsa.raft.internal.shared.support.RelayFuture;
+import io.balsa.raft.internal.shared.support.SessionQueues;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-import io.balsa.raft.compact.MemoryShares;
+import io.balsa.raft.internal.shared.support.MemoryShares;
 
 /** Lowers message sizes that are at their default to what a transport carries. */
 final class DefaultSizes {

@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 
 /**
  * The feature levels of a cluster. They are replicated and only increase; see {@link FeatureAdmin}.

@@ -1,10 +1,10 @@
 package io.balsa.raft;
 
 import io.balsa.raft.OpenCommand.Phase;
-import io.balsa.raft.async.OversizedTurns;
-import io.balsa.raft.async.OwnedFuture;
-import io.balsa.raft.async.QueueHarm;
-import io.balsa.raft.async.SessionQueues;
+import io.balsa.raft.internal.shared.support.OversizedTurns;
+import io.balsa.raft.internal.shared.support.OwnedFuture;
+import io.balsa.raft.internal.shared.support.QueueHarm;
+import io.balsa.raft.internal.shared.support.SessionQueues;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;

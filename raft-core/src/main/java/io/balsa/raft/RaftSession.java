@@ -1,14 +1,14 @@
 package io.balsa.raft;
 
-import io.balsa.raft.async.ContextLoader;
-import io.balsa.raft.async.OversizedTurns;
-import io.balsa.raft.async.RelayFuture;
-import io.balsa.raft.async.SessionQueues;
-import io.balsa.raft.session.SessionAnswer;
-import io.balsa.raft.session.SessionLimits;
-import io.balsa.raft.session.SessionRefusal;
-import io.balsa.raft.session.SessionRequest;
-import io.balsa.raft.session.SessionScope;
+import io.balsa.raft.internal.shared.session.SessionAnswer;
+import io.balsa.raft.internal.shared.session.SessionLimits;
+import io.balsa.raft.internal.shared.session.SessionRefusal;
+import io.balsa.raft.internal.shared.session.SessionRequest;
+import io.balsa.raft.internal.shared.session.SessionScope;
+import io.balsa.raft.internal.shared.support.ContextLoader;
+import io.balsa.raft.internal.shared.support.OversizedTurns;
+import io.balsa.raft.internal.shared.support.RelayFuture;
+import io.balsa.raft.internal.shared.support.SessionQueues;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Objects;

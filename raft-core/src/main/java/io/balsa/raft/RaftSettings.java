@@ -1,9 +1,9 @@
 package io.balsa.raft;
 
-import static io.balsa.raft.compact.SettingChecks.range;
+import static io.balsa.raft.internal.shared.support.SettingChecks.range;
 
-import io.balsa.raft.compact.MemoryShares;
-import io.balsa.raft.compact.SettingChecks;
+import io.balsa.raft.internal.shared.support.MemoryShares;
+import io.balsa.raft.internal.shared.support.SettingChecks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,12 +1,12 @@
 package io.balsa.raft;
 
-import io.balsa.raft.async.ContextLoader;
-import io.balsa.raft.async.LocalChannel;
-import io.balsa.raft.async.RelayFuture;
-import io.balsa.raft.async.SessionQueues;
-import io.balsa.raft.async.WrappedCalls;
-import io.balsa.raft.session.FailureMessage;
-import io.balsa.raft.session.SessionAnswer;
+import io.balsa.raft.internal.shared.session.FailureMessage;
+import io.balsa.raft.internal.shared.session.SessionAnswer;
+import io.balsa.raft.internal.shared.support.ContextLoader;
+import io.balsa.raft.internal.shared.support.LocalChannel;
+import io.balsa.raft.internal.shared.support.RelayFuture;
+import io.balsa.raft.internal.shared.support.SessionQueues;
+import io.balsa.raft.internal.shared.support.WrappedCalls;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-import io.balsa.raft.async.SharedThreads;
+import io.balsa.raft.internal.shared.support.SharedThreads;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.balsa.raft.compact.MemoryShares;
-import io.balsa.raft.runtime.agent.Oversize;
+import io.balsa.raft.internal.runtime.agent.Oversize;
+import io.balsa.raft.internal.shared.support.MemoryShares;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.balsa.raft.compact.MemoryShares;
+import io.balsa.raft.internal.shared.support.MemoryShares;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;

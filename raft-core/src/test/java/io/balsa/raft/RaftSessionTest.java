@@ -2,14 +2,14 @@ package io.balsa.raft;
 
 import static io.balsa.raft.SessionCluster.notLeader;
 import static io.balsa.raft.SessionCluster.unknown;
-import static io.balsa.raft.runtime.SteppedNode.bytes;
+import static io.balsa.raft.internal.node.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.balsa.raft.session.SessionAnswer;
-import io.balsa.raft.session.SessionRefusal;
-import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.internal.shared.session.SessionAnswer;
+import io.balsa.raft.internal.shared.session.SessionRefusal;
+import io.balsa.raft.internal.shared.session.SessionRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.balsa.raft;
 
-import io.balsa.raft.session.SessionAnswer;
-import io.balsa.raft.session.SessionLimits;
-import io.balsa.raft.session.SessionRequest;
-import io.balsa.raft.session.SessionTable;
+import io.balsa.raft.internal.shared.session.SessionAnswer;
+import io.balsa.raft.internal.shared.session.SessionLimits;
+import io.balsa.raft.internal.shared.session.SessionRequest;
+import io.balsa.raft.internal.shared.session.SessionTable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;

@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.session.SessionAnswer;
+import io.balsa.raft.internal.shared.session.SessionAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

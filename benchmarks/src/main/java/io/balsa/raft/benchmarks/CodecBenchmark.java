@@ -1,9 +1,9 @@
 package io.balsa.raft.benchmarks;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.message.AppendEntries;
-import io.balsa.raft.message.Message;
-import io.balsa.raft.message.MessageCodec;
+import io.balsa.raft.internal.core.message.AppendEntries;
+import io.balsa.raft.internal.core.message.Message;
+import io.balsa.raft.internal.core.message.MessageCodec;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;

@@ -1,6 +1,6 @@
 package io.balsa.raft.cluster;
 
-import io.balsa.raft.witness.WitnessStores;
+import io.balsa.raft.internal.shared.support.WitnessStores;
 import java.util.Objects;
 
 /**

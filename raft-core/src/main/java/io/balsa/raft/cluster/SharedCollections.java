@@ -1,6 +1,6 @@
 package io.balsa.raft.cluster;
 
-import io.balsa.raft.compact.SmallMap;
+import io.balsa.raft.internal.shared.support.SmallMap;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;

@@ -1,7 +1,7 @@
 package io.balsa.raft.event;
 
-import io.balsa.raft.async.ContextLoader;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.internal.shared.support.ContextLoader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.balsa.raft.event;
 
-import io.balsa.raft.async.ContextLoader;
+import io.balsa.raft.internal.shared.support.ContextLoader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import io.balsa.raft.FileSnapshots;
 import io.balsa.raft.Levels;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.runtime.InitialSnapshot;
+import io.balsa.raft.internal.node.InitialSnapshot;
 import io.balsa.raft.storage.SnapshotFile;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,6 +1,6 @@
 package io.balsa.raft.imports;
 
-import io.balsa.raft.permission.FileAccess;
+import io.balsa.raft.internal.shared.io.FileAccess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,9 +1,9 @@
 package io.balsa.raft.transport;
 
-import io.balsa.raft.address.AddressBook;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.internal.shared.io.AddressBook;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashSet;

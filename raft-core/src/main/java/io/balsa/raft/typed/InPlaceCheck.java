@@ -1,7 +1,7 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.runtime.machine.ChangeScope;
-import io.balsa.raft.table.TableProbe;
+import io.balsa.raft.internal.shared.adapter.ChangeScope;
+import io.balsa.raft.internal.shared.adapter.TableProbe;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

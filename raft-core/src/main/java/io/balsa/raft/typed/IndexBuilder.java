@@ -1,7 +1,7 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.table.RowTree;
+import io.balsa.raft.internal.shared.adapter.RowTree;
+import io.balsa.raft.internal.shared.call.Call;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;

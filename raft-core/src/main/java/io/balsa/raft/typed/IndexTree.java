@@ -1,7 +1,7 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.table.KeyRange;
-import io.balsa.raft.table.RowTree;
+import io.balsa.raft.internal.shared.adapter.KeyRange;
+import io.balsa.raft.internal.shared.adapter.RowTree;
 import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

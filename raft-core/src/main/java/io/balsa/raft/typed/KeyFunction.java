@@ -1,6 +1,6 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;

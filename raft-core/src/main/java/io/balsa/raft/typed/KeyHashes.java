@@ -1,6 +1,6 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.runtime.machine.WriteHash;
+import io.balsa.raft.internal.shared.adapter.WriteHash;
 import java.util.UUID;
 import java.util.function.Function;
 

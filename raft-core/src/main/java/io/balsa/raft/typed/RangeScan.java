@@ -1,6 +1,6 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.table.KeyRange;
+import io.balsa.raft.internal.shared.adapter.KeyRange;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;

@@ -1,9 +1,9 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.machine.ChangeScope;
-import io.balsa.raft.runtime.machine.ValueLoss;
+import io.balsa.raft.internal.shared.adapter.ChangeScope;
+import io.balsa.raft.internal.shared.adapter.ValueLoss;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Objects;

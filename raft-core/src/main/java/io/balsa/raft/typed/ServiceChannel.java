@@ -3,7 +3,7 @@ package io.balsa.raft.typed;
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.async.PollingWatch;
+import io.balsa.raft.internal.shared.support.PollingWatch;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.table.KeyRange;
-import io.balsa.raft.table.KeyRange.Bound;
+import io.balsa.raft.internal.shared.adapter.KeyRange;
+import io.balsa.raft.internal.shared.adapter.KeyRange.Bound;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;

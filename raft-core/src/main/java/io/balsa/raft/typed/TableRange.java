@@ -1,7 +1,7 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.table.KeyRange;
-import io.balsa.raft.table.KeyRange.Bound;
+import io.balsa.raft.internal.shared.adapter.KeyRange;
+import io.balsa.raft.internal.shared.adapter.KeyRange.Bound;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;

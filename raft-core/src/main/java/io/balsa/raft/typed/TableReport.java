@@ -1,6 +1,6 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.runtime.machine.TypedState;
+import io.balsa.raft.internal.shared.adapter.TypedState;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

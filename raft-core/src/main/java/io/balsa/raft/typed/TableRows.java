@@ -1,7 +1,7 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.runtime.machine.ValueLoss;
-import io.balsa.raft.table.RowTree;
+import io.balsa.raft.internal.shared.adapter.RowTree;
+import io.balsa.raft.internal.shared.adapter.ValueLoss;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;

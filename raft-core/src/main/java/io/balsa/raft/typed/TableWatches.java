@@ -1,6 +1,6 @@
 package io.balsa.raft.typed;
 
-import io.balsa.raft.table.WatchedRanges;
+import io.balsa.raft.internal.shared.adapter.WatchedRanges;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

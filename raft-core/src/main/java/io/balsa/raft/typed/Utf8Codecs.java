@@ -2,10 +2,10 @@ package io.balsa.raft.typed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.machine.RunningStates;
-import io.balsa.raft.runtime.machine.ValueLoss;
+import io.balsa.raft.internal.shared.adapter.RunningStates;
+import io.balsa.raft.internal.shared.adapter.ValueLoss;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

@@ -3,7 +3,7 @@ package io.balsa.raft.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Levels;
-import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;

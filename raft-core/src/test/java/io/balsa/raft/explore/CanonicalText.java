@@ -2,7 +2,7 @@ package io.balsa.raft.explore;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.CoreSettings;
+import io.balsa.raft.internal.core.CoreSettings;
 import io.balsa.raft.storage.EntryRun;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

@@ -6,7 +6,7 @@ import io.balsa.raft.explore.DiskGraph.Vertex;
 import io.balsa.raft.explore.DiskNode.Held;
 import io.balsa.raft.explore.DiskNode.Packet;
 import io.balsa.raft.explore.DiskNode.View;
-import io.balsa.raft.message.RequestVote;
+import io.balsa.raft.internal.core.message.RequestVote;
 import io.balsa.raft.storage.EntryKind;
 import java.util.ArrayList;
 import java.util.List;

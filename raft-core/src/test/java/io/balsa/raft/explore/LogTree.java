@@ -1,6 +1,6 @@
 package io.balsa.raft.explore;
 
-import io.balsa.raft.core.TestDisk;
+import io.balsa.raft.internal.core.TestDisk;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.LogEntry;
 import java.nio.charset.StandardCharsets;

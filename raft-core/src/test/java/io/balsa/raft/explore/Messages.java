@@ -1,11 +1,11 @@
 package io.balsa.raft.explore;
 
-import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.message.AppendEntriesRejected;
-import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.message.HeartbeatReply;
-import io.balsa.raft.message.Message;
-import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.AppendEntriesRejected;
+import io.balsa.raft.internal.core.message.Heartbeat;
+import io.balsa.raft.internal.core.message.HeartbeatReply;
+import io.balsa.raft.internal.core.message.Message;
+import io.balsa.raft.internal.core.message.RequestVoteReply;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;

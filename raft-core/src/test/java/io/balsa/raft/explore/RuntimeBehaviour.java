@@ -2,7 +2,7 @@ package io.balsa.raft.explore;
 
 /** How the simulated runtime handles a Ready: correctly, or with a bug that the exploration must detect. */
 enum RuntimeBehaviour {
-    /** Follows the contract of {@link io.balsa.raft.core.Ready}. */
+    /** Follows the contract of {@link io.balsa.raft.internal.core.Ready}. */
     SOUND,
     /** Does not hold back the messages that must wait for the sync. */
     SENDS_BEFORE_SYNC,

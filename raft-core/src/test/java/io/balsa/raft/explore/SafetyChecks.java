@@ -1,7 +1,7 @@
 package io.balsa.raft.explore;
 
 import io.balsa.raft.explore.ServerGraph.View;
-import io.balsa.raft.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
 
 /** Checks the cluster-wide properties of figure 3.2, and their consequences, after every step. */
 final class SafetyChecks {

@@ -2,9 +2,9 @@ package io.balsa.raft.explore;
 
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.core.CoreSettings;
-import io.balsa.raft.core.Setup;
-import io.balsa.raft.core.TestDisk;
+import io.balsa.raft.internal.core.CoreSettings;
+import io.balsa.raft.internal.core.Setup;
+import io.balsa.raft.internal.core.TestDisk;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
 import java.util.ArrayList;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.ExportedSnapshot;
 import io.balsa.raft.Levels;
-import io.balsa.raft.runtime.snapshot.SnapshotContent;
-import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.internal.runtime.snapshot.SnapshotContent;
+import io.balsa.raft.internal.runtime.state.ReplicatedState;
 import io.balsa.raft.storage.SnapshotFile;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,12 +1,12 @@
 package io.balsa.raft.storage;
 
-import static io.balsa.raft.runtime.SteppedNode.bytes;
+import static io.balsa.raft.internal.node.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.runtime.SteppedNode;
+import io.balsa.raft.internal.node.SteppedNode;
 import java.nio.ByteBuffer;
 import java.nio.ReadOnlyBufferException;
 import java.nio.charset.StandardCharsets;

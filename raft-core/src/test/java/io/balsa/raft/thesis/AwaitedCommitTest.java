@@ -1,15 +1,15 @@
 package io.balsa.raft.thesis;
 
-import static io.balsa.raft.core.Setup.TWO;
-import static io.balsa.raft.core.Setup.propose;
+import static io.balsa.raft.internal.core.Setup.TWO;
+import static io.balsa.raft.internal.core.Setup.propose;
 import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Setup;
-import io.balsa.raft.core.TestServer;
-import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Setup;
+import io.balsa.raft.internal.core.TestServer;
+import io.balsa.raft.internal.core.message.AppendEntries;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.balsa.raft.thesis;
 
-import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
-import static io.balsa.raft.core.Setup.acknowledge;
+import static io.balsa.raft.internal.core.Setup.ELECTION_TIMEOUT;
+import static io.balsa.raft.internal.core.Setup.acknowledge;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
 import static io.balsa.raft.thesis.Actions.id;
@@ -20,8 +20,8 @@ import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
-import io.balsa.raft.core.Setup;
-import io.balsa.raft.core.TestServer;
+import io.balsa.raft.internal.core.Setup;
+import io.balsa.raft.internal.core.TestServer;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;

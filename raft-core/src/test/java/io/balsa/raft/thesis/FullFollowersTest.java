@@ -1,22 +1,22 @@
 package io.balsa.raft.thesis;
 
-import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
-import static io.balsa.raft.core.Setup.HEARTBEAT;
-import static io.balsa.raft.core.Setup.ONE;
-import static io.balsa.raft.core.Setup.THREE;
-import static io.balsa.raft.core.Setup.TWO;
-import static io.balsa.raft.core.Setup.propose;
+import static io.balsa.raft.internal.core.Setup.ELECTION_TIMEOUT;
+import static io.balsa.raft.internal.core.Setup.HEARTBEAT;
+import static io.balsa.raft.internal.core.Setup.ONE;
+import static io.balsa.raft.internal.core.Setup.THREE;
+import static io.balsa.raft.internal.core.Setup.TWO;
+import static io.balsa.raft.internal.core.Setup.propose;
 import static io.balsa.raft.thesis.Actions.notices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Notice;
-import io.balsa.raft.core.Readiness;
-import io.balsa.raft.core.Setup;
-import io.balsa.raft.core.TestServer;
-import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.message.HeartbeatReply;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.Readiness;
+import io.balsa.raft.internal.core.Setup;
+import io.balsa.raft.internal.core.TestServer;
+import io.balsa.raft.internal.core.message.Heartbeat;
+import io.balsa.raft.internal.core.message.HeartbeatReply;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -1,22 +1,22 @@
 package io.balsa.raft.thesis;
 
-import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
-import static io.balsa.raft.core.Setup.ONE;
-import static io.balsa.raft.core.Setup.THREE;
-import static io.balsa.raft.core.Setup.TWO;
-import static io.balsa.raft.core.Setup.at;
+import static io.balsa.raft.internal.core.Setup.ELECTION_TIMEOUT;
+import static io.balsa.raft.internal.core.Setup.ONE;
+import static io.balsa.raft.internal.core.Setup.THREE;
+import static io.balsa.raft.internal.core.Setup.TWO;
+import static io.balsa.raft.internal.core.Setup.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Setup;
-import io.balsa.raft.core.TestServer;
-import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.message.PreVote;
-import io.balsa.raft.message.PreVoteReply;
-import io.balsa.raft.message.RequestVote;
-import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Setup;
+import io.balsa.raft.internal.core.TestServer;
+import io.balsa.raft.internal.core.message.Heartbeat;
+import io.balsa.raft.internal.core.message.PreVote;
+import io.balsa.raft.internal.core.message.PreVoteReply;
+import io.balsa.raft.internal.core.message.RequestVote;
+import io.balsa.raft.internal.core.message.RequestVoteReply;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

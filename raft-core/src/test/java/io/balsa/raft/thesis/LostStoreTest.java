@@ -1,8 +1,8 @@
 package io.balsa.raft.thesis;
 
-import static io.balsa.raft.core.Setup.HEARTBEAT;
-import static io.balsa.raft.core.Setup.THREE;
-import static io.balsa.raft.core.Setup.storeOf;
+import static io.balsa.raft.internal.core.Setup.HEARTBEAT;
+import static io.balsa.raft.internal.core.Setup.THREE;
+import static io.balsa.raft.internal.core.Setup.storeOf;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
 import static io.balsa.raft.thesis.Actions.id;
@@ -16,12 +16,12 @@ import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Notice;
-import io.balsa.raft.core.Setup;
-import io.balsa.raft.core.TestServer;
-import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.Setup;
+import io.balsa.raft.internal.core.TestServer;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.Heartbeat;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;

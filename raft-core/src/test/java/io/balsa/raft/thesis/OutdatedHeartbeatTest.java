@@ -1,18 +1,18 @@
 package io.balsa.raft.thesis;
 
-import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
-import static io.balsa.raft.core.Setup.ONE;
-import static io.balsa.raft.core.Setup.THREE;
-import static io.balsa.raft.core.Setup.TWO;
-import static io.balsa.raft.core.Setup.at;
+import static io.balsa.raft.internal.core.Setup.ELECTION_TIMEOUT;
+import static io.balsa.raft.internal.core.Setup.ONE;
+import static io.balsa.raft.internal.core.Setup.THREE;
+import static io.balsa.raft.internal.core.Setup.TWO;
+import static io.balsa.raft.internal.core.Setup.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.Setup;
-import io.balsa.raft.core.TestServer;
-import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.message.HeartbeatReply;
-import io.balsa.raft.message.RequestVote;
+import io.balsa.raft.internal.core.Setup;
+import io.balsa.raft.internal.core.TestServer;
+import io.balsa.raft.internal.core.message.Heartbeat;
+import io.balsa.raft.internal.core.message.HeartbeatReply;
+import io.balsa.raft.internal.core.message.RequestVote;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

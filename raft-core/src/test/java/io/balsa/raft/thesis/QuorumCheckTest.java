@@ -1,7 +1,7 @@
 package io.balsa.raft.thesis;
 
-import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
-import static io.balsa.raft.core.Setup.HEARTBEAT;
+import static io.balsa.raft.internal.core.Setup.ELECTION_TIMEOUT;
+import static io.balsa.raft.internal.core.Setup.HEARTBEAT;
 import static io.balsa.raft.thesis.Actions.REQUEST;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.confirmLatestRound;
@@ -15,9 +15,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Setup;
-import io.balsa.raft.core.TestServer;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Setup;
+import io.balsa.raft.internal.core.TestServer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

@@ -1,20 +1,20 @@
 package io.balsa.raft.thesis;
 
-import static io.balsa.raft.core.Setup.ONE;
-import static io.balsa.raft.core.Setup.THREE;
-import static io.balsa.raft.core.Setup.TWO;
-import static io.balsa.raft.core.Setup.append;
-import static io.balsa.raft.core.Setup.at;
-import static io.balsa.raft.core.Setup.run;
+import static io.balsa.raft.internal.core.Setup.ONE;
+import static io.balsa.raft.internal.core.Setup.THREE;
+import static io.balsa.raft.internal.core.Setup.TWO;
+import static io.balsa.raft.internal.core.Setup.append;
+import static io.balsa.raft.internal.core.Setup.at;
+import static io.balsa.raft.internal.core.Setup.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.core.Setup;
-import io.balsa.raft.core.TestServer;
-import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.message.RepairReply;
-import io.balsa.raft.message.RepairRequest;
-import io.balsa.raft.message.RequestVote;
-import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.internal.core.Setup;
+import io.balsa.raft.internal.core.TestServer;
+import io.balsa.raft.internal.core.message.Heartbeat;
+import io.balsa.raft.internal.core.message.RepairReply;
+import io.balsa.raft.internal.core.message.RepairRequest;
+import io.balsa.raft.internal.core.message.RequestVote;
+import io.balsa.raft.internal.core.message.RequestVoteReply;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -1,7 +1,7 @@
 package io.balsa.raft.thesis;
 
-import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
-import static io.balsa.raft.core.Setup.HEARTBEAT;
+import static io.balsa.raft.internal.core.Setup.ELECTION_TIMEOUT;
+import static io.balsa.raft.internal.core.Setup.HEARTBEAT;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.id;
 import static io.balsa.raft.thesis.Actions.learners;
@@ -13,12 +13,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.MembershipChange;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Notice;
-import io.balsa.raft.core.Setup;
-import io.balsa.raft.core.TestServer;
-import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.message.TimeoutNow;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.Setup;
+import io.balsa.raft.internal.core.TestServer;
+import io.balsa.raft.internal.core.message.Heartbeat;
+import io.balsa.raft.internal.core.message.TimeoutNow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.balsa.raft.thesis;
 
-import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
-import static io.balsa.raft.core.Setup.HEARTBEAT;
+import static io.balsa.raft.internal.core.Setup.ELECTION_TIMEOUT;
+import static io.balsa.raft.internal.core.Setup.HEARTBEAT;
 import static io.balsa.raft.thesis.Actions.acknowledgeWhileRestoring;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
@@ -15,11 +15,11 @@ import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.MembershipChange;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Readiness;
-import io.balsa.raft.core.Setup;
-import io.balsa.raft.core.TestServer;
-import io.balsa.raft.message.HeartbeatReply;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Readiness;
+import io.balsa.raft.internal.core.Setup;
+import io.balsa.raft.internal.core.TestServer;
+import io.balsa.raft.internal.core.message.HeartbeatReply;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

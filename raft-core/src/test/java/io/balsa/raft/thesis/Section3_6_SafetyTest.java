@@ -1,21 +1,21 @@
 package io.balsa.raft.thesis;
 
-import static io.balsa.raft.core.Setup.ONE;
-import static io.balsa.raft.core.Setup.TWO;
-import static io.balsa.raft.core.Setup.acknowledge;
-import static io.balsa.raft.core.Setup.append;
-import static io.balsa.raft.core.Setup.at;
-import static io.balsa.raft.core.Setup.propose;
-import static io.balsa.raft.core.Setup.run;
+import static io.balsa.raft.internal.core.Setup.ONE;
+import static io.balsa.raft.internal.core.Setup.TWO;
+import static io.balsa.raft.internal.core.Setup.acknowledge;
+import static io.balsa.raft.internal.core.Setup.append;
+import static io.balsa.raft.internal.core.Setup.at;
+import static io.balsa.raft.internal.core.Setup.propose;
+import static io.balsa.raft.internal.core.Setup.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.core.SafetyViolation;
-import io.balsa.raft.core.Setup;
-import io.balsa.raft.core.TestServer;
-import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.message.RequestVote;
-import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.internal.core.SafetyViolation;
+import io.balsa.raft.internal.core.Setup;
+import io.balsa.raft.internal.core.TestServer;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.RequestVote;
+import io.balsa.raft.internal.core.message.RequestVoteReply;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.Collections;

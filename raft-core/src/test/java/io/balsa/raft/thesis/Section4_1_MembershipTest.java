@@ -1,11 +1,11 @@
 package io.balsa.raft.thesis;
 
-import static io.balsa.raft.core.Setup.ONE;
-import static io.balsa.raft.core.Setup.THREE;
-import static io.balsa.raft.core.Setup.TWO;
-import static io.balsa.raft.core.Setup.acknowledge;
-import static io.balsa.raft.core.Setup.append;
-import static io.balsa.raft.core.Setup.run;
+import static io.balsa.raft.internal.core.Setup.ONE;
+import static io.balsa.raft.internal.core.Setup.THREE;
+import static io.balsa.raft.internal.core.Setup.TWO;
+import static io.balsa.raft.internal.core.Setup.acknowledge;
+import static io.balsa.raft.internal.core.Setup.append;
+import static io.balsa.raft.internal.core.Setup.run;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
 import static io.balsa.raft.thesis.Actions.id;
@@ -20,11 +20,11 @@ import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.ChangeRefusal;
-import io.balsa.raft.core.Notice;
-import io.balsa.raft.core.Setup;
-import io.balsa.raft.core.TestServer;
-import io.balsa.raft.message.AppendEntries;
-import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.Setup;
+import io.balsa.raft.internal.core.TestServer;
+import io.balsa.raft.internal.core.message.AppendEntries;
+import io.balsa.raft.internal.core.message.Heartbeat;
 import io.balsa.raft.storage.LogPosition;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;

@@ -1,6 +1,6 @@
 package io.balsa.raft.thesis;
 
-import static io.balsa.raft.core.Setup.acknowledge;
+import static io.balsa.raft.internal.core.Setup.acknowledge;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
 import static io.balsa.raft.thesis.Actions.id;
@@ -15,12 +15,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Notice;
-import io.balsa.raft.core.Setup;
-import io.balsa.raft.core.TestServer;
-import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.Setup;
+import io.balsa.raft.internal.core.TestServer;
+import io.balsa.raft.internal.core.message.Heartbeat;
+import io.balsa.raft.internal.core.message.RequestVoteReply;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.balsa.raft.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.runtime.machine.UnsavedFields;
+import io.balsa.raft.internal.shared.adapter.UnsavedFields;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumMap;

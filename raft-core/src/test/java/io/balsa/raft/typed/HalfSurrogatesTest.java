@@ -3,8 +3,8 @@ package io.balsa.raft.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.call.ValueFormat;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.call.ValueFormat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.SnapshotWriter;
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import io.balsa.raft.typed.TableMachines.Bare;
 import java.io.IOException;
 import java.io.UncheckedIOException;

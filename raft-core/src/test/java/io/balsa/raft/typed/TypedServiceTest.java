@@ -9,7 +9,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftSession;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotWriter;
-import io.balsa.raft.runtime.LocalCluster;
+import io.balsa.raft.internal.node.LocalCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

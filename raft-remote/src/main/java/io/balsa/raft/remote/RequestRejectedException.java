@@ -1,6 +1,6 @@
 package io.balsa.raft.remote;
 
-import io.balsa.raft.async.Rejection;
+import io.balsa.raft.internal.shared.support.Rejection;
 import java.util.Objects;
 
 /** A remote request was rejected for a reason that retrying does not fix. It took no effect. */

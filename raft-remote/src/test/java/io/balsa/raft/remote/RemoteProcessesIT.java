@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftSession;
 import io.balsa.raft.SessionRetry;
+import io.balsa.raft.internal.shared.session.SessionRequest;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
-import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.typed.TypedClient;
 import java.io.ByteArrayInputStream;
 import java.net.URI;

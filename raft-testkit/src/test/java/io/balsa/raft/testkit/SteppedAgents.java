@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit;
 
-import io.balsa.raft.runtime.agent.Agent;
-import io.balsa.raft.runtime.agent.AgentScheduler;
+import io.balsa.raft.internal.runtime.agent.Agent;
+import io.balsa.raft.internal.runtime.agent.AgentScheduler;
 import java.util.ArrayList;
 import java.util.List;
 

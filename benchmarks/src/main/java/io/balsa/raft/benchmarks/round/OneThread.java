@@ -1,8 +1,8 @@
 package io.balsa.raft.benchmarks.round;
 
-import io.balsa.raft.runtime.agent.Agent;
-import io.balsa.raft.runtime.agent.AgentScheduler;
-import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.internal.runtime.agent.Agent;
+import io.balsa.raft.internal.runtime.agent.AgentScheduler;
+import io.balsa.raft.internal.runtime.agent.Clock;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,8 +2,8 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.async.ContextLoader;
-import io.balsa.raft.runtime.door.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.support.ContextLoader;
 import io.balsa.raft.typed.ServiceChannel;
 import java.time.Duration;
 import java.util.List;

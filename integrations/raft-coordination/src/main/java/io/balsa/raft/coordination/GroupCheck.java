@@ -1,7 +1,7 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.runtime.door.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeDoor;
 import io.balsa.raft.typed.ServiceChannel;
 import java.util.Arrays;
 import java.util.LinkedHashSet;

@@ -1,8 +1,8 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.RaftException;
-import io.balsa.raft.async.ContextLoader;
-import io.balsa.raft.async.SharedThreads;
+import io.balsa.raft.internal.shared.support.ContextLoader;
+import io.balsa.raft.internal.shared.support.SharedThreads;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;

@@ -1,9 +1,9 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.coordination.Tables.RequestRow;
-import io.balsa.raft.table.KeyRange;
-import io.balsa.raft.table.ReadSet;
-import io.balsa.raft.table.WatchedRanges;
+import io.balsa.raft.internal.shared.adapter.KeyRange;
+import io.balsa.raft.internal.shared.adapter.ReadSet;
+import io.balsa.raft.internal.shared.adapter.WatchedRanges;
 
 /** What watched queries have read of the {@link Tables} (ADR 283). It is no part of the replicated state. Only the apply thread uses it. */
 final class WatchedRows {

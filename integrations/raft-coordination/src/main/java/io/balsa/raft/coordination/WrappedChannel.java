@@ -2,7 +2,7 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.async.WrappedCalls;
+import io.balsa.raft.internal.shared.support.WrappedCalls;
 import io.balsa.raft.typed.ServiceChannel;
 import java.lang.reflect.Proxy;
 import java.time.Duration;

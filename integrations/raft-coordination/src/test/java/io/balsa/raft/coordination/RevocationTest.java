@@ -3,9 +3,9 @@ package io.balsa.raft.coordination;
 import static io.balsa.raft.coordination.CoordinationStateMachineTest.bytesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.call.Call;
 import io.balsa.raft.coordination.Operation.Acquire;
 import io.balsa.raft.coordination.Operation.EndRenewals;
+import io.balsa.raft.internal.shared.call.Call;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;

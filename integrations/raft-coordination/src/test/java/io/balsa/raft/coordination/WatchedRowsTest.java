@@ -5,8 +5,8 @@ import static io.balsa.raft.coordination.Operation.NO_LEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Levels;
-import io.balsa.raft.call.Call;
-import io.balsa.raft.table.ReadSet;
+import io.balsa.raft.internal.shared.adapter.ReadSet;
+import io.balsa.raft.internal.shared.call.Call;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.async.WrappedCalls;
+import io.balsa.raft.internal.shared.support.WrappedCalls;
 import io.balsa.raft.typed.FollowUp;
 import io.balsa.raft.typed.ServiceChannel;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.balsa.raft.jackson;
 
-import io.balsa.raft.runtime.machine.LoggedCommand;
+import io.balsa.raft.internal.shared.adapter.LoggedCommand;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

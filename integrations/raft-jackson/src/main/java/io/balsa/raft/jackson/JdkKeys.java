@@ -1,8 +1,8 @@
 package io.balsa.raft.jackson;
 
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import io.balsa.raft.jackson.KeyReaders.OriginalKeys;
-import io.balsa.raft.level.LibraryFeature;
 import java.time.YearMonth;
 import java.util.Arrays;
 import java.util.Locale;

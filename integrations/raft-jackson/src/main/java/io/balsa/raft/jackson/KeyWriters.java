@@ -1,6 +1,6 @@
 package io.balsa.raft.jackson;
 
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import java.io.StringWriter;
 import java.util.Iterator;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.balsa.raft.jackson;
 
 import io.balsa.raft.ProposalRefusedException.Reason;
-import io.balsa.raft.runtime.request.HeapShortageException;
+import io.balsa.raft.internal.shared.adapter.HeapShortageException;
 import java.util.function.Supplier;
 
 /** Keeps the validation of large commands from starting when the heap cannot hold them (ADR 176). Thread-safe. */

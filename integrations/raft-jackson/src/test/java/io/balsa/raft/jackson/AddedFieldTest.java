@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.fixtures.CapturedLog;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.call.ValueFormat;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.StateTable;

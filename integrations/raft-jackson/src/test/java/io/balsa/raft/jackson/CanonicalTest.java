@@ -1,7 +1,7 @@
 package io.balsa.raft.jackson;
 
-import static io.balsa.raft.call.ValueFormat.ORIGINAL;
-import static io.balsa.raft.call.ValueFormat.STABLE;
+import static io.balsa.raft.internal.shared.call.ValueFormat.ORIGINAL;
+import static io.balsa.raft.internal.shared.call.ValueFormat.STABLE;
 import static io.balsa.raft.jackson.Scopes.within;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Levels;
-import io.balsa.raft.call.Call;
-import io.balsa.raft.call.ValueFormat;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.call.ValueFormat;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.lang.reflect.Field;

@@ -1,6 +1,6 @@
 package io.balsa.raft.jackson;
 
-import static io.balsa.raft.call.ValueFormat.STABLE;
+import static io.balsa.raft.internal.shared.call.ValueFormat.STABLE;
 import static io.balsa.raft.jackson.Scopes.OUTSIDE;
 import static io.balsa.raft.jackson.Scopes.SNAPSHOT;
 import static io.balsa.raft.jackson.Scopes.within;

@@ -3,9 +3,9 @@ package io.balsa.raft.jackson;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.call.Call.Kind;
-import io.balsa.raft.call.ValueFormat;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.call.Call.Kind;
+import io.balsa.raft.internal.shared.call.ValueFormat;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.nio.charset.StandardCharsets;

@@ -1,12 +1,12 @@
 package io.balsa.raft.jackson;
 
-import static io.balsa.raft.call.ValueFormat.STABLE;
+import static io.balsa.raft.internal.shared.call.ValueFormat.STABLE;
 import static io.balsa.raft.jackson.Scopes.OUTSIDE;
 import static io.balsa.raft.jackson.Scopes.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.balsa.raft.call.ValueFormat;
+import io.balsa.raft.internal.shared.call.ValueFormat;
 import io.balsa.raft.jackson.UserTypes.Name;
 import io.balsa.raft.typed.Codec;
 import java.lang.reflect.Type;

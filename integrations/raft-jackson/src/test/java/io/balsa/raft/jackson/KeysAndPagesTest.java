@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Key;
 import io.balsa.raft.typed.Page;

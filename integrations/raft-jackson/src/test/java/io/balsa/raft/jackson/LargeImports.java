@@ -2,7 +2,7 @@ package io.balsa.raft.jackson;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.balsa.raft.runtime.request.HeapShortageException;
+import io.balsa.raft.internal.shared.adapter.HeapShortageException;
 import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Map;

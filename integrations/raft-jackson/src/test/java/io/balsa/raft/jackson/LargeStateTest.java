@@ -9,7 +9,7 @@ import com.fasterxml.jackson.annotation.JsonIdentityReference;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
-import io.balsa.raft.call.ValueFormat;
+import io.balsa.raft.internal.shared.call.ValueFormat;
 import io.balsa.raft.jackson.LossyValuesTest.Case;
 import io.balsa.raft.jackson.UserTypes.Sample;
 import io.balsa.raft.typed.Codec;

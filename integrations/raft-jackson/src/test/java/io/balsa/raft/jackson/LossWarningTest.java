@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
-import io.balsa.raft.call.ValueFormat;
 import io.balsa.raft.fixtures.CapturedLog;
+import io.balsa.raft.internal.shared.call.ValueFormat;
 import io.balsa.raft.jackson.UserTypes.Name;
 import io.balsa.raft.typed.Codec;
 import java.sql.Timestamp;

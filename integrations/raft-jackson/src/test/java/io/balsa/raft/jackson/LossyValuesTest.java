@@ -8,7 +8,7 @@ import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
-import io.balsa.raft.call.ValueFormat;
+import io.balsa.raft.internal.shared.call.ValueFormat;
 import io.balsa.raft.typed.Codec;
 import java.math.BigDecimal;
 import java.nio.file.Path;

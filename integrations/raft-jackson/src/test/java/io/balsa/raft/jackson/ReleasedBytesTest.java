@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Levels;
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import io.balsa.raft.jackson.UserTypes.Name;
 import io.balsa.raft.jackson.UserTypes.Sample;
 import io.balsa.raft.typed.Codec;

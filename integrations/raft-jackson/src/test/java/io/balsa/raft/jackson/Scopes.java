@@ -1,8 +1,8 @@
 package io.balsa.raft.jackson;
 
 import io.balsa.raft.Levels;
-import io.balsa.raft.call.Call;
-import io.balsa.raft.call.ValueFormat;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.call.ValueFormat;
 import io.balsa.raft.typed.Codec;
 import java.util.List;
 import java.util.function.Supplier;

@@ -3,8 +3,8 @@ package io.balsa.raft.jackson;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.call.ValueFormat;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.call.ValueFormat;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.StateTable;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.ProposalRefusedException.Reason;
 import io.balsa.raft.fixtures.ChildProcess;
 import io.balsa.raft.fixtures.Launcher;
-import io.balsa.raft.runtime.request.HeapShortageException;
+import io.balsa.raft.internal.shared.adapter.HeapShortageException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.balsa.raft.jackson;
 
-import static io.balsa.raft.call.ValueFormat.ORIGINAL;
-import static io.balsa.raft.call.ValueFormat.STABLE;
+import static io.balsa.raft.internal.shared.call.ValueFormat.ORIGINAL;
+import static io.balsa.raft.internal.shared.call.ValueFormat.STABLE;
 import static io.balsa.raft.jackson.RoundTripPropertyTest.assertSame;
 import static io.balsa.raft.jackson.Scopes.OUTSIDE;
 import static io.balsa.raft.jackson.Scopes.within;

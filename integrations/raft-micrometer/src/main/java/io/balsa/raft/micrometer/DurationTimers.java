@@ -2,9 +2,9 @@ package io.balsa.raft.micrometer;
 
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.runtime.door.NodeDoor;
-import io.balsa.raft.runtime.door.Profile;
-import io.balsa.raft.runtime.telemetry.Durations;
+import io.balsa.raft.internal.shared.access.Durations;
+import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.Profile;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;

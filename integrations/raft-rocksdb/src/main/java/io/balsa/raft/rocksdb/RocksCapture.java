@@ -1,7 +1,7 @@
 package io.balsa.raft.rocksdb;
 
 import io.balsa.raft.FileCapture;
-import io.balsa.raft.cleanup.Cleanup;
+import io.balsa.raft.internal.shared.io.Cleanup;
 import io.balsa.raft.storage.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Files;

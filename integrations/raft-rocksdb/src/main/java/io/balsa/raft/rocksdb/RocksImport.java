@@ -1,8 +1,8 @@
 package io.balsa.raft.rocksdb;
 
 import io.balsa.raft.RecordChanges;
-import io.balsa.raft.cleanup.Cleanup;
 import io.balsa.raft.imports.DatabaseImport;
+import io.balsa.raft.internal.shared.io.Cleanup;
 import io.balsa.raft.storage.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.balsa.raft.rocksdb;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.call.Cancellation;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.call.Cancellation;
 import io.balsa.raft.rocksdb.RocksStateMachine.Query;
 import java.util.Map;
 import java.util.Optional;

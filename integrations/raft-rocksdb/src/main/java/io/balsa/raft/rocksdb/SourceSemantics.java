@@ -1,6 +1,6 @@
 package io.balsa.raft.rocksdb;
 
-import io.balsa.raft.cleanup.Cleanup;
+import io.balsa.raft.internal.shared.io.Cleanup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

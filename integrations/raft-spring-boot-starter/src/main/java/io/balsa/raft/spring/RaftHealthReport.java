@@ -5,7 +5,7 @@ import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
-import io.balsa.raft.version.Release;
+import io.balsa.raft.internal.shared.version.Release;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

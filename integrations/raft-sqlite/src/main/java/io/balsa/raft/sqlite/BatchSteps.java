@@ -1,7 +1,7 @@
 package io.balsa.raft.sqlite;
 
 import io.balsa.raft.CommandFailedException;
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.balsa.raft.sqlite;
 
 import io.balsa.raft.Command;
-import io.balsa.raft.call.Call;
-import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import io.balsa.raft.sqlite.guard.PageLimit;
 import io.balsa.raft.sqlite.guard.ProgramGuard;
 import io.balsa.raft.sqlite.guard.ReplicatedRandom;

@@ -1,6 +1,6 @@
 package io.balsa.raft.sqlite;
 
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import io.balsa.raft.sqlite.CheckedConnection.Work;
 import io.balsa.raft.sqlite.guard.DeferredKeys;
 import io.balsa.raft.sqlite.guard.ProgramGuard;

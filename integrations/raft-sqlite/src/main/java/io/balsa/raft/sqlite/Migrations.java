@@ -1,9 +1,9 @@
 package io.balsa.raft.sqlite;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.call.ValueFormat;
-import io.balsa.raft.cleanup.Cleanup;
-import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.call.ValueFormat;
+import io.balsa.raft.internal.shared.io.Cleanup;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import io.balsa.raft.sqlite.CheckedConnection.Work;
 import io.balsa.raft.sqlite.guard.RandomRowIds;
 import io.balsa.raft.sqlite.guard.Strictness;

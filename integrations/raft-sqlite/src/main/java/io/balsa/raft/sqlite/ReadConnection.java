@@ -1,7 +1,7 @@
 package io.balsa.raft.sqlite;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.call.Cancellation;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.call.Cancellation;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection.Extent;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection.Guard;

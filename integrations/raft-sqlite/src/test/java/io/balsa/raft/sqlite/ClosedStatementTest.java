@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandFailedException;
-import io.balsa.raft.call.Call;
-import io.balsa.raft.runtime.machine.UndoOffer;
+import io.balsa.raft.internal.shared.adapter.UndoOffer;
+import io.balsa.raft.internal.shared.call.Call;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

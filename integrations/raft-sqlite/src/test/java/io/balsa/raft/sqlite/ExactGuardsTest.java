@@ -4,7 +4,7 @@ import static io.balsa.raft.sqlite.Script.query;
 import static io.balsa.raft.sqlite.Script.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -5,7 +5,7 @@ import static io.balsa.raft.sqlite.Script.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RecordChanges;
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import java.nio.file.Path;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Command;
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -5,8 +5,8 @@ import static io.balsa.raft.sqlite.Script.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.runtime.machine.UnpausedTrial;
+import io.balsa.raft.internal.shared.adapter.UnpausedTrial;
+import io.balsa.raft.internal.shared.call.Call;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.balsa.raft.sqlite;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;

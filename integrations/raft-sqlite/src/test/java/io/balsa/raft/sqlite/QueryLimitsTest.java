@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.call.Cancellation;
-import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.call.Cancellation;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.Command;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.RecordChanges;
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import io.balsa.raft.sqlite.RandomProgram.Feature;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.io.ByteArrayInputStream;

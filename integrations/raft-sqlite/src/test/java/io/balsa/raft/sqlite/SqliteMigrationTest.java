@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.ApplicationLevel;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.RecordChanges;
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.nio.file.Files;
 import java.nio.file.Path;

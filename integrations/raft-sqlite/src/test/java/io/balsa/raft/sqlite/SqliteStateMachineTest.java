@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import io.balsa.raft.Command;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.RecordChanges;
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import io.balsa.raft.sqlite.copy.SqliteCapture;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
 import io.balsa.raft.storage.SnapshotFile;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.balsa.raft.Command;
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import io.balsa.raft.testkit.conformance.DatabaseConformance;
 import io.balsa.raft.testkit.conformance.DatabaseUnderTest;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.balsa.raft.cli.archive;
 
 import io.balsa.raft.ExportedSnapshot;
-import io.balsa.raft.runtime.snapshot.SnapshotContent;
-import io.balsa.raft.runtime.state.GroupState;
-import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.internal.runtime.snapshot.SnapshotContent;
+import io.balsa.raft.internal.runtime.state.GroupState;
+import io.balsa.raft.internal.runtime.state.ReplicatedState;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.DiskFile;

@@ -3,7 +3,7 @@ package io.balsa.raft.cli.backup;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.scan.Coverage;
-import io.balsa.raft.permission.FileAccess;
+import io.balsa.raft.internal.shared.io.FileAccess;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.text.DataPath;

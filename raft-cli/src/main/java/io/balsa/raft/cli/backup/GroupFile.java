@@ -1,10 +1,10 @@
 package io.balsa.raft.cli.backup;
 
 import io.balsa.raft.ExportedSnapshot;
+import io.balsa.raft.internal.runtime.snapshot.SnapshotContent;
+import io.balsa.raft.internal.runtime.state.GroupState;
+import io.balsa.raft.internal.runtime.state.ReplicatedState;
 import io.balsa.raft.remote.admin.json.ClusterIdentity;
-import io.balsa.raft.runtime.snapshot.SnapshotContent;
-import io.balsa.raft.runtime.state.GroupState;
-import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.io.BufferedInputStream;
 import java.io.EOFException;

@@ -4,7 +4,7 @@ import io.balsa.raft.cli.doctor.Doctor.Diagnosis;
 import io.balsa.raft.cli.doctor.Doctor.Finding;
 import io.balsa.raft.cli.host.GroupView;
 import io.balsa.raft.cli.host.Replica;
-import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import io.balsa.raft.text.Lists;
 import java.util.LinkedHashMap;
 import java.util.List;

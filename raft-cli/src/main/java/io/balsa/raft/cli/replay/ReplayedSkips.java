@@ -1,8 +1,8 @@
 package io.balsa.raft.cli.replay;
 
-import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.state.GroupState;
-import io.balsa.raft.runtime.state.SkippedCommands;
+import io.balsa.raft.internal.runtime.state.GroupState;
+import io.balsa.raft.internal.runtime.state.SkippedCommands;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogEntry;

@@ -1,9 +1,9 @@
 package io.balsa.raft.cli.replay;
 
-import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.state.GroupState;
-import io.balsa.raft.runtime.state.VerdictEntry;
-import io.balsa.raft.runtime.state.VerdictEntry.Verdict;
+import io.balsa.raft.internal.runtime.state.GroupState;
+import io.balsa.raft.internal.runtime.state.VerdictEntry;
+import io.balsa.raft.internal.runtime.state.VerdictEntry.Verdict;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;

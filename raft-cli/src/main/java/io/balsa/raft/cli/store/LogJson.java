@@ -2,8 +2,8 @@ package io.balsa.raft.cli.store;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.internal.runtime.state.VerdictEntry;
 import io.balsa.raft.remote.admin.json.AdminJson;
-import io.balsa.raft.runtime.state.VerdictEntry;
 import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.SnapshotInfo;

@@ -10,7 +10,7 @@ import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.permission.FileAccess;
+import io.balsa.raft.internal.shared.io.FileAccess;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSource;

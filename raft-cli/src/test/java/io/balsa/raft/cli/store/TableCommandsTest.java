@@ -11,7 +11,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.fixtures.Launcher;
-import io.balsa.raft.runtime.snapshot.SnapshotContent;
+import io.balsa.raft.internal.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;

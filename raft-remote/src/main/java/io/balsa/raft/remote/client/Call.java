@@ -1,6 +1,6 @@
 package io.balsa.raft.remote.client;
 
-import io.balsa.raft.async.OwnedFuture;
+import io.balsa.raft.internal.shared.support.OwnedFuture;
 import io.balsa.raft.typed.FollowUp;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.balsa.raft.remote.client;
 
-import io.balsa.raft.async.Patience;
+import io.balsa.raft.internal.shared.support.Patience;
 import io.balsa.raft.remote.protocol.Reply;
 import java.net.URI;
 import java.util.BitSet;

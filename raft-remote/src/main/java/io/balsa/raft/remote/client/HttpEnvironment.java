@@ -1,8 +1,8 @@
 package io.balsa.raft.remote.client;
 
-import io.balsa.raft.async.ContextLoader;
-import io.balsa.raft.async.Patience;
-import io.balsa.raft.async.SessionQueues;
+import io.balsa.raft.internal.shared.support.ContextLoader;
+import io.balsa.raft.internal.shared.support.Patience;
+import io.balsa.raft.internal.shared.support.SessionQueues;
 import io.balsa.raft.remote.io.HeapBufferPool;
 import io.balsa.raft.remote.io.JettyThreads;
 import io.balsa.raft.remote.io.OutOfMemoryLog;

@@ -2,7 +2,7 @@ package io.balsa.raft.remote.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.balsa.raft.async.ContextLoader;
+import io.balsa.raft.internal.shared.support.ContextLoader;
 import io.balsa.raft.remote.permit.RequestRule;
 import io.balsa.raft.transport.http.credential.CredentialFile;
 import io.balsa.raft.transport.http.credential.Placeholder;

@@ -1,6 +1,6 @@
 package io.balsa.raft.remote.io;
 
-import io.balsa.raft.async.ContextLoader;
+import io.balsa.raft.internal.shared.support.ContextLoader;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 

@@ -1,7 +1,7 @@
 package io.balsa.raft.remote.protocol;
 
-import io.balsa.raft.async.OversizedTurns;
-import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.internal.shared.session.SessionRequest;
+import io.balsa.raft.internal.shared.support.OversizedTurns;
 import java.util.concurrent.TimeUnit;
 
 /** The sizes and times of commands above 4 MiB. Such a command travels alone, and an endpoint takes one at a time (ADR 171). */

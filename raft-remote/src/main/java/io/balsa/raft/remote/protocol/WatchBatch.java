@@ -1,6 +1,6 @@
 package io.balsa.raft.remote.protocol;
 
-import io.balsa.raft.runtime.door.WatchDigest;
+import io.balsa.raft.internal.shared.access.WatchDigest;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.balsa.raft.remote.routing;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
-import io.balsa.raft.async.ContextLoader;
+import io.balsa.raft.internal.shared.support.ContextLoader;
 import io.balsa.raft.remote.http.AccessControl;
 import io.balsa.raft.remote.http.Caller;
 import io.balsa.raft.remote.http.Exchange;

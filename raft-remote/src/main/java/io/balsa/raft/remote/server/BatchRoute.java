@@ -1,6 +1,6 @@
 package io.balsa.raft.remote.server;
 
-import io.balsa.raft.async.Patience;
+import io.balsa.raft.internal.shared.support.Patience;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Limits;
 import io.balsa.raft.remote.http.Request;

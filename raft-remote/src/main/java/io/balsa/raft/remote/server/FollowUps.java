@@ -1,6 +1,9 @@
 package io.balsa.raft.remote.server;
 
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.WatchDigest;
+import io.balsa.raft.internal.shared.session.SessionAnswer;
 import io.balsa.raft.remote.GroupQueries;
 import io.balsa.raft.remote.http.Caller;
 import io.balsa.raft.remote.http.Limits;
@@ -9,9 +12,6 @@ import io.balsa.raft.remote.protocol.FollowUpItem;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.Reply.Status;
-import io.balsa.raft.runtime.door.NodeDoor;
-import io.balsa.raft.runtime.door.WatchDigest;
-import io.balsa.raft.session.SessionAnswer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

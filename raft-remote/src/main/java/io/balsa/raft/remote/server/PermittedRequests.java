@@ -1,18 +1,18 @@
 package io.balsa.raft.remote.server;
 
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.internal.shared.access.DeferredWakeups;
+import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.session.SessionAnswer;
+import io.balsa.raft.internal.shared.session.SessionOwners;
+import io.balsa.raft.internal.shared.session.SessionRefusal;
+import io.balsa.raft.internal.shared.session.SessionRequest;
+import io.balsa.raft.internal.shared.session.SessionScope;
 import io.balsa.raft.remote.http.Caller;
 import io.balsa.raft.remote.permit.RequestRule;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.Reply.Status;
-import io.balsa.raft.runtime.door.NodeDoor;
-import io.balsa.raft.runtime.request.DeferredWakeups;
-import io.balsa.raft.session.SessionAnswer;
-import io.balsa.raft.session.SessionOwners;
-import io.balsa.raft.session.SessionRefusal;
-import io.balsa.raft.session.SessionRequest;
-import io.balsa.raft.session.SessionScope;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.OptionalLong;

@@ -1,15 +1,15 @@
 package io.balsa.raft.remote.server;
 
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.async.Patience;
+import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.StartedRead;
+import io.balsa.raft.internal.shared.support.Patience;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.LargeCommands;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.server.ReplyBudget.Use;
-import io.balsa.raft.runtime.door.NodeDoor;
-import io.balsa.raft.runtime.door.StartedRead;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.balsa.raft.remote.server;
 
+import io.balsa.raft.internal.shared.session.SessionRequest;
 import io.balsa.raft.remote.protocol.Item;
-import io.balsa.raft.session.SessionRequest;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.balsa.raft.remote.server;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.internal.shared.access.PendingWatch;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
-import io.balsa.raft.runtime.feature.watch.PendingWatch;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

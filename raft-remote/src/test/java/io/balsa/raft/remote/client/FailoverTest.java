@@ -10,9 +10,9 @@ import static io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour.STALLED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.internal.shared.access.Completion;
 import io.balsa.raft.remote.RequestRejectedException;
 import io.balsa.raft.remote.protocol.Item;
-import io.balsa.raft.runtime.request.Completion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

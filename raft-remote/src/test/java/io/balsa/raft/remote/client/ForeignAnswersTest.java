@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.internal.shared.access.Completion;
 import io.balsa.raft.remote.RequestRejectedException;
 import io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour;
 import io.balsa.raft.remote.protocol.Item;
-import io.balsa.raft.runtime.request.Completion;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

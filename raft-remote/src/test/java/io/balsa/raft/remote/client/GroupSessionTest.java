@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftSession;
+import io.balsa.raft.internal.shared.access.Completion;
+import io.balsa.raft.internal.shared.session.SessionAnswer;
+import io.balsa.raft.internal.shared.session.SessionRefusal;
+import io.balsa.raft.internal.shared.session.SessionRequest;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
-import io.balsa.raft.runtime.request.Completion;
-import io.balsa.raft.session.SessionAnswer;
-import io.balsa.raft.session.SessionRefusal;
-import io.balsa.raft.session.SessionRequest;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

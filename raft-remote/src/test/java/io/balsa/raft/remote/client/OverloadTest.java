@@ -7,7 +7,7 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftException;
-import io.balsa.raft.runtime.request.Completion;
+import io.balsa.raft.internal.shared.access.Completion;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.internal.shared.access.Completion;
 import io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour;
 import io.balsa.raft.remote.client.ScriptedEndpoints.WatchRoute;
-import io.balsa.raft.runtime.request.Completion;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

@@ -9,9 +9,9 @@ import static io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour.SILENT;
 import static io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour.STALLED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.shared.access.Completion;
 import io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour;
 import io.balsa.raft.remote.protocol.Item;
-import io.balsa.raft.runtime.request.Completion;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;

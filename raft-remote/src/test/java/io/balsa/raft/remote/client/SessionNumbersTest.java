@@ -2,10 +2,10 @@ package io.balsa.raft.remote.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.shared.access.Completion;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
-import io.balsa.raft.runtime.request.Completion;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.balsa.raft.remote.client;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.balsa.raft.internal.shared.session.SessionRequest;
+import io.balsa.raft.internal.shared.session.SessionTable;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.ResultWithHistory;
-import io.balsa.raft.session.SessionRequest;
-import io.balsa.raft.session.SessionTable;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

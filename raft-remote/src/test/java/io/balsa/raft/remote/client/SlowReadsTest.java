@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.internal.shared.access.Completion;
 import io.balsa.raft.remote.protocol.Item;
-import io.balsa.raft.runtime.request.Completion;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -3,9 +3,9 @@ package io.balsa.raft.remote.client;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.shared.access.Completion;
 import io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour;
 import io.balsa.raft.remote.protocol.Item;
-import io.balsa.raft.runtime.request.Completion;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,11 +3,11 @@ package io.balsa.raft.remote.client;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.shared.access.Completion;
 import io.balsa.raft.remote.client.ScriptedEndpoints.Behaviour;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.WatchBatch;
-import io.balsa.raft.runtime.request.Completion;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.balsa.raft.remote.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.shared.session.SessionRequest;
 import io.balsa.raft.remote.protocol.Item;
-import io.balsa.raft.session.SessionRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -3,9 +3,9 @@ package io.balsa.raft.storage.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.cleanup.Cleanup;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.internal.shared.io.Cleanup;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.Storage;

@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.session.SessionAnswer;
-import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.internal.shared.session.SessionAnswer;
+import io.balsa.raft.internal.shared.session.SessionRequest;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;

@@ -3,7 +3,7 @@ package io.balsa.raft.testkit.cluster;
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Quorums;

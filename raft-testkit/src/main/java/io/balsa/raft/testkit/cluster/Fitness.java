@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.message.HeartbeatReply;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.message.HeartbeatReply;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.Notice;
+import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.AdminAction;
 import io.balsa.raft.testkit.world.SimulatedNetwork;

@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.message.InstallSnapshot;
-import io.balsa.raft.message.Message;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.InstallSnapshot;
+import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.World;

@@ -2,11 +2,11 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.runtime.agent.NodeParts;
-import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.runtime.agent.NodeParts;
+import io.balsa.raft.internal.runtime.agent.Probe;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.testkit.world.DialingTransport;
 import java.util.Objects;

@@ -4,7 +4,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.Plan;

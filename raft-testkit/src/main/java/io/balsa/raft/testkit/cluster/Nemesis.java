@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.message.Message;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.CoverageWatch;
 import io.balsa.raft.testkit.draws.Draws;

@@ -4,7 +4,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.Notice;
+import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.testkit.coverage.PolicyCounter;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;

@@ -2,9 +2,9 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.message.Message;
-import io.balsa.raft.message.TimeoutNow;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.core.message.Message;
+import io.balsa.raft.internal.core.message.TimeoutNow;
 import io.balsa.raft.testkit.coverage.ReadEvent;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.load.Reader;

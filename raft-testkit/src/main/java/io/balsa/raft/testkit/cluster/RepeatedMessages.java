@@ -1,11 +1,11 @@
 package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.message.AppendEntries;
-import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.message.InstallSnapshot;
-import io.balsa.raft.message.Message;
-import io.balsa.raft.message.RequestVote;
+import io.balsa.raft.internal.core.message.AppendEntries;
+import io.balsa.raft.internal.core.message.Heartbeat;
+import io.balsa.raft.internal.core.message.InstallSnapshot;
+import io.balsa.raft.internal.core.message.Message;
+import io.balsa.raft.internal.core.message.RequestVote;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.World;
 import java.util.LinkedHashMap;

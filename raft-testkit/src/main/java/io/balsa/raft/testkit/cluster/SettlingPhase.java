@@ -6,7 +6,7 @@ import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.testkit.coverage.PolicyCounter;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.cluster;
 
-import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.InstallSnapshot;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.world.SimulatedNetwork;

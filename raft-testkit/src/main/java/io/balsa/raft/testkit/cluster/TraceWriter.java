@@ -2,9 +2,9 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.Notice;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.core.SnapshotWork;
+import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.core.SnapshotWork;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.StoredState;

@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.conformance;
 
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.message.HeartbeatReply;
-import io.balsa.raft.message.MessageCodec;
+import io.balsa.raft.internal.core.message.HeartbeatReply;
+import io.balsa.raft.internal.core.message.MessageCodec;
 import io.balsa.raft.testkit.conformance.TransportFixture.Peer;
 import io.balsa.raft.testkit.conformance.TransportFixture.Received;
 import io.balsa.raft.transport.Frame;

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.coverage;
 
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.Notice;
+import io.balsa.raft.internal.core.Notice;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.coverage;
 
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Notice;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Notice;
 
 /**
  * Records the marks of inputs, notices and roles. Adding a kind of event breaks the compilation of this class until the

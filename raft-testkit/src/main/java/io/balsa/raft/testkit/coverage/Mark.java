@@ -83,14 +83,14 @@ public enum Mark {
     INPUT_READ_REQUESTED,
     INPUT_COMMIT_AWAITED,
     INPUT_PERSISTED,
-    /** Marks {@link io.balsa.raft.core.Input.DiskSpaceChanged}. */
+    /** Marks {@link io.balsa.raft.internal.core.Input.DiskSpaceChanged}. */
     INPUT_ROOM_CHANGED,
     INPUT_LOADED,
     INPUT_UNREACHABLE,
     INPUT_PEER_GONE,
-    /** Marks {@link io.balsa.raft.core.Input.ChunkLoaded}. */
+    /** Marks {@link io.balsa.raft.internal.core.Input.ChunkLoaded}. */
     INPUT_PIECE_LOADED,
-    /** Marks {@link io.balsa.raft.core.Input.ChunkStored}. */
+    /** Marks {@link io.balsa.raft.internal.core.Input.ChunkStored}. */
     INPUT_PIECE_STORED,
     INPUT_SNAPSHOT_RECEIVED,
     INPUT_SNAPSHOT_TAKEN,

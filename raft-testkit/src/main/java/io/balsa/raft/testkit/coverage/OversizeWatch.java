@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit.coverage;
 
 import io.balsa.raft.RaftConfig;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.message.AppendEntries;
-import io.balsa.raft.runtime.agent.Oversize;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.message.AppendEntries;
+import io.balsa.raft.internal.runtime.agent.Oversize;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.balsa.raft.testkit.coverage;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.core.message.InstallSnapshot;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.HashMap;

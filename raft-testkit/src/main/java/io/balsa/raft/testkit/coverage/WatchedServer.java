@@ -3,7 +3,7 @@ package io.balsa.raft.testkit.coverage;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.Ready;
+import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.SnapshotInfo;

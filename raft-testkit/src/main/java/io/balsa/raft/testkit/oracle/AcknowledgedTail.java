@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.oracle;
 
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
 
 /**
  * Checks that a follower keeps the entries that it acknowledged to a leader for as long as it stays in that term (D9).

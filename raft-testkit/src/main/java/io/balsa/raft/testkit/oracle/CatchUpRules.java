@@ -2,10 +2,10 @@ package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.message.AppendEntriesRejected;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.AppendEntriesRejected;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.HashMap;

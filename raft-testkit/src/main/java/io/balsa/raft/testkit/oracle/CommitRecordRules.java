@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit.oracle;
 
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.core.Ready;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.LogPosition;
 

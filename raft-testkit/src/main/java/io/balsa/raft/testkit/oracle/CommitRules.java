@@ -1,12 +1,12 @@
 package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.message.AppendEntries;
-import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.message.InstallSnapshot;
-import io.balsa.raft.message.Message;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.core.message.AppendEntries;
+import io.balsa.raft.internal.core.message.Heartbeat;
+import io.balsa.raft.internal.core.message.InstallSnapshot;
+import io.balsa.raft.internal.core.message.Message;
 
 /** Checks which entries a server may consider committed (S6, S7, S8), and the consequences for the other servers. */
 final class CommitRules {

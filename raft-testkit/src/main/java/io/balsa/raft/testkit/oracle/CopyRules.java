@@ -2,9 +2,9 @@ package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.PeerProgress;
-import io.balsa.raft.core.Readiness;
-import io.balsa.raft.core.Ready;
+import io.balsa.raft.internal.core.PeerProgress;
+import io.balsa.raft.internal.core.Readiness;
+import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.List;

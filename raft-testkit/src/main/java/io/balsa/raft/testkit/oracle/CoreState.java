@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.core.RaftCore;
 
 /**
  * The state of a core after it has produced a Ready.

@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.runtime.agent.StoreMark;
-import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.internal.runtime.agent.StoreMark;
+import io.balsa.raft.internal.runtime.state.GroupState;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.StoredState;

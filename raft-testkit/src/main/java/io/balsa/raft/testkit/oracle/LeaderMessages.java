@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit.oracle;
 
-import io.balsa.raft.message.AppendEntries;
-import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.message.InstallSnapshot;
-import io.balsa.raft.message.Message;
+import io.balsa.raft.internal.core.message.AppendEntries;
+import io.balsa.raft.internal.core.message.Heartbeat;
+import io.balsa.raft.internal.core.message.InstallSnapshot;
+import io.balsa.raft.internal.core.message.Message;
 
 /**
  * Tracks the leaders' messages that one process receives, to tell which of them count as contact with a leader. This

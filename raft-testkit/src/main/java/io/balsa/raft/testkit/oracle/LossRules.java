@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit.oracle;
 
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.core.message.Heartbeat;
 
 /** Checks that a running server begins a repair when its leader shows it a rollback, and never without a loss (D11). */
 final class LossRules {

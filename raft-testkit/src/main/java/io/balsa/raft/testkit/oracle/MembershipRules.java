@@ -3,8 +3,8 @@ package io.balsa.raft.testkit.oracle;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.Notice;
-import io.balsa.raft.core.Ready;
+import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 

@@ -1,27 +1,27 @@
 package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.message.AppendEntries;
-import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.message.AppendEntriesRejected;
-import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.message.HeartbeatReply;
-import io.balsa.raft.message.HistoryMessage;
-import io.balsa.raft.message.InstallSnapshot;
-import io.balsa.raft.message.InstallSnapshotReply;
-import io.balsa.raft.message.Message;
-import io.balsa.raft.message.NodeMessage;
-import io.balsa.raft.message.PreVote;
-import io.balsa.raft.message.PreVoteReply;
-import io.balsa.raft.message.ReadReply;
-import io.balsa.raft.message.ReadRequest;
-import io.balsa.raft.message.RemovalInquiry;
-import io.balsa.raft.message.RemovalReply;
-import io.balsa.raft.message.RepairReply;
-import io.balsa.raft.message.RepairRequest;
-import io.balsa.raft.message.RequestVote;
-import io.balsa.raft.message.RequestVoteReply;
-import io.balsa.raft.message.TimeoutNow;
+import io.balsa.raft.internal.core.message.AppendEntries;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.AppendEntriesRejected;
+import io.balsa.raft.internal.core.message.Heartbeat;
+import io.balsa.raft.internal.core.message.HeartbeatReply;
+import io.balsa.raft.internal.core.message.HistoryMessage;
+import io.balsa.raft.internal.core.message.InstallSnapshot;
+import io.balsa.raft.internal.core.message.InstallSnapshotReply;
+import io.balsa.raft.internal.core.message.Message;
+import io.balsa.raft.internal.core.message.NodeMessage;
+import io.balsa.raft.internal.core.message.PreVote;
+import io.balsa.raft.internal.core.message.PreVoteReply;
+import io.balsa.raft.internal.core.message.ReadReply;
+import io.balsa.raft.internal.core.message.ReadRequest;
+import io.balsa.raft.internal.core.message.RemovalInquiry;
+import io.balsa.raft.internal.core.message.RemovalReply;
+import io.balsa.raft.internal.core.message.RepairReply;
+import io.balsa.raft.internal.core.message.RepairRequest;
+import io.balsa.raft.internal.core.message.RequestVote;
+import io.balsa.raft.internal.core.message.RequestVoteReply;
+import io.balsa.raft.internal.core.message.TimeoutNow;
 
 /**
  * Checks that the state on which an outgoing message depends is on the sender's disk (D3). Adding a message type breaks

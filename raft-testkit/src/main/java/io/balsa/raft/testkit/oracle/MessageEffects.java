@@ -1,14 +1,14 @@
 package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.message.AppendEntries;
-import io.balsa.raft.message.Message;
-import io.balsa.raft.message.PreVote;
-import io.balsa.raft.message.PreVoteReply;
-import io.balsa.raft.message.RequestVote;
-import io.balsa.raft.message.TimeoutNow;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.core.message.AppendEntries;
+import io.balsa.raft.internal.core.message.Message;
+import io.balsa.raft.internal.core.message.PreVote;
+import io.balsa.raft.internal.core.message.PreVoteReply;
+import io.balsa.raft.internal.core.message.RequestVote;
+import io.balsa.raft.internal.core.message.TimeoutNow;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

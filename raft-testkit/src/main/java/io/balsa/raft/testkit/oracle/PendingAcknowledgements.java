@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.message.AfterSync;
-import io.balsa.raft.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.core.message.AfterSync;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
 import java.util.ArrayDeque;
 import java.util.Deque;
 

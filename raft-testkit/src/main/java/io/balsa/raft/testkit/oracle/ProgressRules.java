@@ -1,11 +1,11 @@
 package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.PeerProgress;
-import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.message.AppendEntriesRejected;
-import io.balsa.raft.message.HeartbeatReply;
-import io.balsa.raft.message.Message;
+import io.balsa.raft.internal.core.PeerProgress;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.AppendEntriesRejected;
+import io.balsa.raft.internal.core.message.HeartbeatReply;
+import io.balsa.raft.internal.core.message.Message;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

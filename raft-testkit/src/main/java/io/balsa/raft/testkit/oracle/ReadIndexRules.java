@@ -1,11 +1,11 @@
 package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Notice;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.message.Message;
-import io.balsa.raft.message.ReadReply;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.core.message.Message;
+import io.balsa.raft.internal.core.message.ReadReply;
 
 /**
  * Checks the index at which reads are served. It must not be below the highest commit index at the time of the request

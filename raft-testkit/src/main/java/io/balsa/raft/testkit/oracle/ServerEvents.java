@@ -1,10 +1,10 @@
 package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.message.Message;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;

@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit.oracle;
 
-import io.balsa.raft.session.SessionAnswer;
-import io.balsa.raft.session.SessionLimits;
-import io.balsa.raft.session.SessionRefusal;
-import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.internal.shared.session.SessionAnswer;
+import io.balsa.raft.internal.shared.session.SessionLimits;
+import io.balsa.raft.internal.shared.session.SessionRefusal;
+import io.balsa.raft.internal.shared.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.oracle;
 
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Ready;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Optional;
 

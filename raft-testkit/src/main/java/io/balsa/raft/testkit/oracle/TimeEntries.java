@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.oracle;
 
-import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.internal.shared.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.nio.ByteBuffer;

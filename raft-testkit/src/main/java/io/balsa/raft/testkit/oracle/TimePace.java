@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.oracle;
 
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.RaftCore;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

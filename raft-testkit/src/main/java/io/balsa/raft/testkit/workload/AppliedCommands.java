@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.call.Call;
-import io.balsa.raft.runtime.machine.ChangeScope;
+import io.balsa.raft.internal.shared.adapter.ChangeScope;
+import io.balsa.raft.internal.shared.call.Call;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SessionChannel;
-import io.balsa.raft.session.SessionAnswer;
-import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.internal.shared.session.SessionAnswer;
+import io.balsa.raft.internal.shared.session.SessionRequest;
 import io.balsa.raft.testkit.draws.Draws;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftConfig;
-import io.balsa.raft.runtime.agent.Oversize;
+import io.balsa.raft.internal.runtime.agent.Oversize;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.Trait;

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.workload;
 
-import io.balsa.raft.table.TableProbe;
+import io.balsa.raft.internal.shared.adapter.TableProbe;
 import io.balsa.raft.testkit.SimulationFailure.Kind;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;

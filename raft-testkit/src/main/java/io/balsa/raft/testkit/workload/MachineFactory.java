@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.runtime.machine.ChangeScope;
+import io.balsa.raft.internal.shared.adapter.ChangeScope;
 import io.balsa.raft.testkit.SimulationFailure.Kind;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.workload;
 
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 
 /** Runs code for which a node provides no application level, such as a constructor, even if this thread has one. */
 public final class NoLevel {

@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.Command;
-import io.balsa.raft.session.SessionAnswer;
-import io.balsa.raft.session.SessionRefusal;
+import io.balsa.raft.internal.shared.session.SessionAnswer;
+import io.balsa.raft.internal.shared.session.SessionRefusal;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.balsa.raft.testkit.workload;
 import io.balsa.raft.ApplicationLevel;
 import io.balsa.raft.CommandValidator;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.call.Call;
+import io.balsa.raft.internal.shared.call.Call;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Supplier;

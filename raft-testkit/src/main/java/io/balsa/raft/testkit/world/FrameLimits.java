@@ -2,9 +2,9 @@ package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftConfig;
-import io.balsa.raft.message.ForwardedProposal;
-import io.balsa.raft.message.MessageCodec;
-import io.balsa.raft.runtime.agent.Oversize;
+import io.balsa.raft.internal.core.message.ForwardedProposal;
+import io.balsa.raft.internal.core.message.MessageCodec;
+import io.balsa.raft.internal.runtime.agent.Oversize;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.coverage.OversizeCounter;
 import io.balsa.raft.testkit.oracle.Violation;

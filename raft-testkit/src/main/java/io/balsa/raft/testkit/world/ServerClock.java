@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.world;
 
-import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.internal.runtime.agent.Clock;
 import io.balsa.raft.testkit.draws.Draws;
 
 /** A server's monotonic clock, with an arbitrary origin and a constant drift. */

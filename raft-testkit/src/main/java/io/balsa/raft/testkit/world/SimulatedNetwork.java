@@ -1,15 +1,15 @@
 package io.balsa.raft.testkit.world;
 
-import io.balsa.raft.address.AddressBook;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.message.HistoryMessage;
-import io.balsa.raft.message.Message;
-import io.balsa.raft.message.MessageCodec;
-import io.balsa.raft.message.PreVote;
-import io.balsa.raft.message.RequestVote;
-import io.balsa.raft.message.TimeoutNow;
+import io.balsa.raft.internal.core.message.HistoryMessage;
+import io.balsa.raft.internal.core.message.Message;
+import io.balsa.raft.internal.core.message.MessageCodec;
+import io.balsa.raft.internal.core.message.PreVote;
+import io.balsa.raft.internal.core.message.RequestVote;
+import io.balsa.raft.internal.core.message.TimeoutNow;
+import io.balsa.raft.internal.shared.io.AddressBook;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.Fate;
 import io.balsa.raft.testkit.plan.Fates;

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.world;
 
-import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.internal.runtime.agent.Agent;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import io.balsa.raft.testkit.draws.Draws;

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.world;
 
-import io.balsa.raft.runtime.agent.QueryThreads;
+import io.balsa.raft.internal.runtime.agent.QueryThreads;
 import io.balsa.raft.testkit.draws.Draws;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.world;
 
-import io.balsa.raft.message.Message;
+import io.balsa.raft.internal.core.message.Message;
 import java.util.Locale;
 
 /** Receives the human-readable trace of a run. */

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.world;
 
-import io.balsa.raft.message.Message;
+import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.testkit.draws.Draws;
 import java.util.ArrayList;
 import java.util.List;

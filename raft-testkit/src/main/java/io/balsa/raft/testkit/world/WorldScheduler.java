@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit.world;
 
-import io.balsa.raft.runtime.agent.Agent;
-import io.balsa.raft.runtime.agent.AgentScheduler;
-import io.balsa.raft.runtime.agent.QueryThreads;
+import io.balsa.raft.internal.runtime.agent.Agent;
+import io.balsa.raft.internal.runtime.agent.AgentScheduler;
+import io.balsa.raft.internal.runtime.agent.QueryThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

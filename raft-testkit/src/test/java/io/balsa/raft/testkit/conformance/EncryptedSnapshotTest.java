@@ -12,7 +12,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.fixtures.nodes.Counter;
 import io.balsa.raft.fixtures.nodes.Nodes;
-import io.balsa.raft.runtime.door.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeDoor;
 import io.balsa.raft.storage.ForwardingStorage;
 import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.LogPosition;

@@ -8,12 +8,12 @@ import static io.balsa.raft.testkit.oracle.ScriptedCluster.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Notice;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.message.PreVote;
-import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.core.message.Heartbeat;
+import io.balsa.raft.internal.core.message.PreVote;
+import io.balsa.raft.internal.core.message.RequestVoteReply;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;

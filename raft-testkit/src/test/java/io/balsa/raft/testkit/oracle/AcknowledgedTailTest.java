@@ -6,7 +6,7 @@ import static io.balsa.raft.testkit.oracle.ScriptedCluster.assertViolates;
 import static io.balsa.raft.testkit.oracle.ScriptedCluster.entries;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.balsa.raft.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

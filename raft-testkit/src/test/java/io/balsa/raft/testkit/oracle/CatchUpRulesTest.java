@@ -10,11 +10,11 @@ import static io.balsa.raft.testkit.oracle.ScriptedCluster.voters;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.message.AppendEntriesRejected;
-import io.balsa.raft.message.Message;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.AppendEntriesRejected;
+import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import java.util.List;

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.message.PreVoteReply;
+import io.balsa.raft.internal.core.message.PreVoteReply;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import org.junit.jupiter.api.BeforeEach;

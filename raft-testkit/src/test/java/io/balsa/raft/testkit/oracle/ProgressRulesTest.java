@@ -4,11 +4,11 @@ import static io.balsa.raft.testkit.oracle.ScriptedCluster.N1;
 import static io.balsa.raft.testkit.oracle.ScriptedCluster.N2;
 import static io.balsa.raft.testkit.oracle.ScriptedCluster.assertViolates;
 
-import io.balsa.raft.core.PeerProgress;
-import io.balsa.raft.core.Readiness;
-import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.message.AppendEntriesRejected;
-import io.balsa.raft.message.HeartbeatReply;
+import io.balsa.raft.internal.core.PeerProgress;
+import io.balsa.raft.internal.core.Readiness;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.AppendEntriesRejected;
+import io.balsa.raft.internal.core.message.HeartbeatReply;
 import io.balsa.raft.storage.LogPosition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;

@@ -12,7 +12,7 @@ import static io.balsa.raft.testkit.oracle.ScriptedCluster.noOp;
 import static io.balsa.raft.testkit.oracle.ScriptedCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.internal.core.message.Heartbeat;
 import io.balsa.raft.storage.EntryRun;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,11 +14,11 @@ import static io.balsa.raft.testkit.oracle.ScriptedCluster.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.message.InstallSnapshot;
-import io.balsa.raft.message.InstallSnapshotReply;
-import io.balsa.raft.message.SnapshotBytes;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.InstallSnapshot;
+import io.balsa.raft.internal.core.message.InstallSnapshotReply;
+import io.balsa.raft.internal.core.message.SnapshotBytes;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.SnapshotInfo;

@@ -11,9 +11,9 @@ import static io.balsa.raft.testkit.oracle.ScriptedCluster.withStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.message.HeartbeatReply;
-import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.HeartbeatReply;
+import io.balsa.raft.internal.core.message.RequestVoteReply;
 import io.balsa.raft.storage.EntryRun;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;

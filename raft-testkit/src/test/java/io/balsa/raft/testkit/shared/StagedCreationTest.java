@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.runtime.host.StagedCreation;
+import io.balsa.raft.internal.shared.io.StagedCreation;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.testkit.disk.SimulatedDisk;

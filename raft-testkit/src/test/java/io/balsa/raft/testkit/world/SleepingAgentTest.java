@@ -2,9 +2,9 @@ package io.balsa.raft.testkit.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.runtime.agent.AbstractAgent;
-import io.balsa.raft.runtime.agent.Agent;
-import io.balsa.raft.runtime.agent.AgentScheduler;
+import io.balsa.raft.internal.runtime.agent.AbstractAgent;
+import io.balsa.raft.internal.runtime.agent.Agent;
+import io.balsa.raft.internal.runtime.agent.AgentScheduler;
 import io.balsa.raft.testkit.draws.Draws;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.balsa.raft.transport.http;
 import static io.balsa.raft.transport.http.support.TransportLog.LOG;
 
 import com.sun.net.httpserver.HttpHandler;
-import io.balsa.raft.address.AddressBook;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.internal.shared.io.AddressBook;
 import io.balsa.raft.transport.Transport.Receiver;
 import io.balsa.raft.transport.http.inbound.ApplicationExecutor;
 import io.balsa.raft.transport.http.inbound.ConnectionCheck;

@@ -12,7 +12,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.fixtures.nodes.Nodes;
-import io.balsa.raft.runtime.health.TransportChecks;
+import io.balsa.raft.internal.runtime.health.TransportChecks;
 import io.balsa.raft.storage.ForwardingStorage;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.ForwardingTransport;

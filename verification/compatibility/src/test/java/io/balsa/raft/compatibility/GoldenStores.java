@@ -3,7 +3,7 @@ package io.balsa.raft.compatibility;
 import io.balsa.raft.compatibility.archive.Zips;
 import io.balsa.raft.compatibility.driver.SampleStores;
 import io.balsa.raft.fixtures.Directories;
-import io.balsa.raft.runtime.snapshot.SnapshotContent;
+import io.balsa.raft.internal.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.file.StoreInspection;

@@ -1,6 +1,6 @@
 package io.balsa.raft.concurrency;
 
-import io.balsa.raft.runtime.agent.ThreadScheduler;
+import io.balsa.raft.internal.runtime.agent.ThreadScheduler;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;

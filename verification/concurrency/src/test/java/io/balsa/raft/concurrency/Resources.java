@@ -8,7 +8,7 @@ import io.balsa.raft.GroupException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.StateContents;
-import io.balsa.raft.runtime.host.HostHoldings;
+import io.balsa.raft.internal.host.HostHoldings;
 import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.Storage;

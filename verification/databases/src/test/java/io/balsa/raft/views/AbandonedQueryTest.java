@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.async.SharedThreads;
 import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.fixtures.nodes.Nodes;
+import io.balsa.raft.internal.shared.support.SharedThreads;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.typed.TypedClient;

@@ -1,6 +1,10 @@
 package io.balsa.raft.fuzzing;
 
 import io.balsa.raft.coordination.CoordinationTargets;
+import io.balsa.raft.internal.shared.session.SessionAnswer;
+import io.balsa.raft.internal.shared.session.SessionRefusal;
+import io.balsa.raft.internal.shared.session.SessionRequest;
+import io.balsa.raft.internal.shared.session.SessionTable;
 import io.balsa.raft.remote.admin.AdminTargets;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
@@ -9,10 +13,6 @@ import io.balsa.raft.remote.protocol.ReplyDecoder;
 import io.balsa.raft.remote.protocol.ResultWithHistory;
 import io.balsa.raft.remote.protocol.WatchBatch;
 import io.balsa.raft.remote.routing.PathTargets;
-import io.balsa.raft.session.SessionAnswer;
-import io.balsa.raft.session.SessionRefusal;
-import io.balsa.raft.session.SessionRequest;
-import io.balsa.raft.session.SessionTable;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.nio.ByteBuffer;

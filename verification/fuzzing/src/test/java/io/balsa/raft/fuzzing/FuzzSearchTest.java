@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.message.MessageCodec;
+import io.balsa.raft.internal.core.message.MessageCodec;
 import io.balsa.raft.text.Durations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,7 +30,7 @@ class FuzzSearchTest {
     private static final int MAX_FINDINGS = 50;
 
     private static final Path CODEC =
-            Path.of("../../raft-core/src/main/java/io/balsa/raft/message/NodeMessageCodec.java");
+            Path.of("../../raft-core/src/main/java/io/balsa/raft/internal/core/message/NodeMessageCodec.java");
 
     /**
      * The check that the mutant lacks. The codec then still refuses the message, but first allocates the announced

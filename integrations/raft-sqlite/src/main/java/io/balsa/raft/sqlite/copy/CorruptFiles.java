@@ -1,7 +1,7 @@
 package io.balsa.raft.sqlite.copy;
 
-import io.balsa.raft.cleanup.Cleanup;
-import io.balsa.raft.permission.FileAccess;
+import io.balsa.raft.internal.shared.io.Cleanup;
+import io.balsa.raft.internal.shared.io.FileAccess;
 import io.balsa.raft.sqlite.integrity.IntegrityCheck;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.io.IOException;

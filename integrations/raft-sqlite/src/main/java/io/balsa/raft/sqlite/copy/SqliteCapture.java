@@ -2,7 +2,7 @@ package io.balsa.raft.sqlite.copy;
 
 import io.balsa.raft.CorruptStateException;
 import io.balsa.raft.FileCapture;
-import io.balsa.raft.cleanup.Cleanup;
+import io.balsa.raft.internal.shared.io.Cleanup;
 import io.balsa.raft.sqlite.integrity.IntegrityCheck;
 import io.balsa.raft.sqlite.integrity.WriteAheadLog;
 import io.balsa.raft.sqlite.jdbc.LocalFaults;

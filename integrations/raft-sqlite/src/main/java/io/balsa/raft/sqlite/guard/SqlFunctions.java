@@ -1,7 +1,7 @@
 package io.balsa.raft.sqlite.guard;
 
-import io.balsa.raft.call.Call;
-import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import io.balsa.raft.sqlite.jdbc.GuardedConnection;
 import io.balsa.raft.sqlite.jdbc.Sql;
 import io.balsa.raft.sqlite.jdbc.SqlStatement;

@@ -1,6 +1,6 @@
 package io.balsa.raft.sqlite.guard;
 
-import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import io.balsa.raft.sqlite.jdbc.Sql;
 import io.balsa.raft.sqlite.jdbc.SqlStatement;
 import io.balsa.raft.sqlite.jdbc.Sqlite;

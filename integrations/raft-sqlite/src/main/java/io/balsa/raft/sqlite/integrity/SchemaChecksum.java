@@ -2,7 +2,7 @@ package io.balsa.raft.sqlite.integrity;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.balsa.raft.cleanup.Cleanup;
+import io.balsa.raft.internal.shared.io.Cleanup;
 import io.balsa.raft.sqlite.jdbc.Sqlite;
 import java.io.IOException;
 import java.nio.file.Files;

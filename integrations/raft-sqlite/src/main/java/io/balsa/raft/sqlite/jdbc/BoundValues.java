@@ -1,6 +1,6 @@
 package io.balsa.raft.sqlite.jdbc;
 
-import io.balsa.raft.runtime.machine.WriteHash;
+import io.balsa.raft.internal.shared.adapter.WriteHash;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;

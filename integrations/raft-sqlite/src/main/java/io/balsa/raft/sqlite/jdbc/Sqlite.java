@@ -1,6 +1,6 @@
 package io.balsa.raft.sqlite.jdbc;
 
-import io.balsa.raft.permission.FileAccess;
+import io.balsa.raft.internal.shared.io.FileAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.balsa.raft.remote.admin.json;
 import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.internal.shared.access.SkipOutcome;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import io.balsa.raft.remote.http.Response;
-import io.balsa.raft.runtime.request.SkipOutcome;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,6 +1,6 @@
 package io.balsa.raft.storage.file.directory;
 
-import io.balsa.raft.cleanup.Cleanup;
+import io.balsa.raft.internal.shared.io.Cleanup;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.DiskFile;
 import io.balsa.raft.storage.file.io.DiskFullException;

@@ -3,7 +3,7 @@ package io.balsa.raft.storage.file.io;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.balsa.raft.permission.FileAccess;
+import io.balsa.raft.internal.shared.io.FileAccess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.balsa.raft.storage.file.io;
 
-import io.balsa.raft.cleanup.Cleanup;
+import io.balsa.raft.internal.shared.io.Cleanup;
 import io.balsa.raft.storage.file.Disk;
 import java.io.IOException;
 

@@ -1,6 +1,6 @@
 package io.balsa.raft.storage.file.shared;
 
-import io.balsa.raft.cleanup.Cleanup;
+import io.balsa.raft.internal.shared.io.Cleanup;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.directory.SharedNames;
 import io.balsa.raft.storage.file.io.DiskFullException;

@@ -2,8 +2,8 @@ package io.balsa.raft.storage.file.shared;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.runtime.host.EarlyCompaction;
-import io.balsa.raft.runtime.host.StagedCreation;
+import io.balsa.raft.internal.shared.io.EarlyCompaction;
+import io.balsa.raft.internal.shared.io.StagedCreation;
 import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;

@@ -1,8 +1,8 @@
 package io.balsa.raft.transport.http.outbound;
 
-import io.balsa.raft.address.AddressBook;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.internal.shared.io.AddressBook;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport.Receiver;
 import io.balsa.raft.transport.http.support.HttpTransportOptions;

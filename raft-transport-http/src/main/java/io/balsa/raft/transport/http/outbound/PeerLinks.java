@@ -2,9 +2,9 @@ package io.balsa.raft.transport.http.outbound;
 
 import static io.balsa.raft.transport.http.support.TransportLog.LOG;
 
-import io.balsa.raft.address.AddressBook;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.internal.shared.io.AddressBook;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.http.LinkStatus;

@@ -2,7 +2,7 @@ package io.balsa.raft.compatibility.archive;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.internal.shared.version.LibraryFeature;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.cli;
 
-import io.balsa.raft.message.Message;
+import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.testkit.world.Trace;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -4,7 +4,7 @@ import static io.balsa.raft.testkit.host.HostClients.LONG_CLIENT_TIMEOUT;
 import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
-import io.balsa.raft.session.SessionLimits;
+import io.balsa.raft.internal.shared.session.SessionLimits;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.host.HostClients.RetriedRequest;

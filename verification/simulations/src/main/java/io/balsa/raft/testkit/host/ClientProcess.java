@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.host;
 
-import io.balsa.raft.async.Patience;
+import io.balsa.raft.internal.shared.support.Patience;
 import io.balsa.raft.remote.client.Environment;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.testkit.world.World;

@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.host;
 
 import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 
-import io.balsa.raft.async.Patience;
+import io.balsa.raft.internal.shared.support.Patience;
 import io.balsa.raft.remote.GroupQueries;
 import io.balsa.raft.remote.client.Environment.Ending;
 import io.balsa.raft.remote.host.HostGroups;

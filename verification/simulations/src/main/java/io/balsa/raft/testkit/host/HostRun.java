@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.host;
 
 import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 
-import io.balsa.raft.runtime.agent.Hosting;
+import io.balsa.raft.internal.runtime.agent.Hosting;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.coverage.OversizeCounter;
 import io.balsa.raft.testkit.draws.Draws;

@@ -7,7 +7,7 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.ResultDroppedException;
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.session.SessionLimits;
+import io.balsa.raft.internal.shared.session.SessionLimits;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.load.Reader;
 import io.balsa.raft.testkit.oracle.SafetyOracle;

@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit.throwing;
 
-import io.balsa.raft.runtime.state.TimeEntry;
-import io.balsa.raft.runtime.state.VerdictEntry;
-import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.internal.runtime.state.TimeEntry;
+import io.balsa.raft.internal.runtime.state.VerdictEntry;
+import io.balsa.raft.internal.shared.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;

@@ -3,7 +3,7 @@ package io.balsa.raft.testkit.throwing;
 import io.balsa.raft.MembershipAdmin;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.message.Message;
+import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.Fate;

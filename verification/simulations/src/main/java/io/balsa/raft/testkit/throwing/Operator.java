@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit.throwing;
 
-import io.balsa.raft.runtime.door.Diagnosis;
-import io.balsa.raft.runtime.door.NodeDoor;
-import io.balsa.raft.runtime.request.OpenEntry;
-import io.balsa.raft.runtime.request.SkipOutcome;
+import io.balsa.raft.internal.shared.access.Diagnosis;
+import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.OpenEntry;
+import io.balsa.raft.internal.shared.access.SkipOutcome;
 import java.util.List;
 
 /** Follows the manual: restarts a stuck node with a corrected build, and decides a group that waits for a former leader. Never forces. */

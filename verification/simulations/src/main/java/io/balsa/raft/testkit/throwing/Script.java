@@ -1,10 +1,10 @@
 package io.balsa.raft.testkit.throwing;
 
-import io.balsa.raft.message.AppendEntries;
-import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.message.ApplyReport;
-import io.balsa.raft.message.TimeoutNow;
-import io.balsa.raft.runtime.door.NodeDoor;
+import io.balsa.raft.internal.core.message.AppendEntries;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.ApplyReport;
+import io.balsa.raft.internal.core.message.TimeoutNow;
+import io.balsa.raft.internal.shared.access.NodeDoor;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 
 /**

@@ -1,10 +1,10 @@
 package io.balsa.raft.testkit.throwing;
 
-import io.balsa.raft.message.AppendEntries;
-import io.balsa.raft.message.ApplyReport;
-import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.message.Message;
-import io.balsa.raft.message.PreVote;
+import io.balsa.raft.internal.core.message.AppendEntries;
+import io.balsa.raft.internal.core.message.ApplyReport;
+import io.balsa.raft.internal.core.message.Heartbeat;
+import io.balsa.raft.internal.core.message.Message;
+import io.balsa.raft.internal.core.message.PreVote;
 import io.balsa.raft.testkit.plan.Fate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

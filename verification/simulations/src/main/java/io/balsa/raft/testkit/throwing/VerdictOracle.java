@@ -2,10 +2,10 @@ package io.balsa.raft.testkit.throwing;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.message.ApplyReport;
-import io.balsa.raft.runtime.state.VerdictEntry;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.core.message.ApplyReport;
+import io.balsa.raft.internal.runtime.state.VerdictEntry;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.testkit.oracle.Violation;

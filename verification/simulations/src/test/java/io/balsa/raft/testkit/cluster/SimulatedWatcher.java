@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.internal.shared.access.Completion;
 import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.client.Environment;
-import io.balsa.raft.runtime.request.Completion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisplayName("BranchCoverageTest: The branches of the consensus core")
 class BranchCoverageTest {
 
-    private static final String CORE = "io/balsa/raft/core";
+    private static final String CORE = "io/balsa/raft/internal/core";
 
     private static final Path SOURCES = Path.of("..", "..", "raft-core", "src", "main", "java");
 

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.tla;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;

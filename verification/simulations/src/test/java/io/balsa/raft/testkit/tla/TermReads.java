@@ -1,10 +1,10 @@
 package io.balsa.raft.testkit.tla;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.Notice;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.message.Message;
-import io.balsa.raft.message.ReadReply;
+import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.core.message.Message;
+import io.balsa.raft.internal.core.message.ReadReply;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

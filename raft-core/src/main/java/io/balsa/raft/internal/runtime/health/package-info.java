@@ -1,0 +1,3 @@
+/** Health checks, stall detection and address validation. */
+@org.jspecify.annotations.NullMarked
+package io.balsa.raft.internal.runtime.health;

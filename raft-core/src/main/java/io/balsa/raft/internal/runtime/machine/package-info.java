@@ -1,0 +1,3 @@
+/** The runtime's calls into the application. */
+@org.jspecify.annotations.NullMarked
+package io.balsa.raft.internal.runtime.machine;

@@ -1,0 +1,3 @@
+/** Events, metrics, Flight Recorder and log lines. */
+@org.jspecify.annotations.NullMarked
+package io.balsa.raft.internal.runtime.telemetry;

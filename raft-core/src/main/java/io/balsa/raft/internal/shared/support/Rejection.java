@@ -1,0 +1,4 @@
+package io.balsa.raft.internal.shared.support;
+
+/** Marks another library's exception whose request certainly took no effect. */
+public interface Rejection {}

@@ -1,6 +1,0 @@
-package io.balsa.raft.message;
-
-import io.balsa.raft.cluster.NodeId;
-
-/** Says that the logs of the two servers come from different bootstraps of the cluster. It is always sent with a stamp. */
-public record HistoryRefusal(NodeId from, NodeId to) implements HistoryMessage {}

@@ -1,4 +1,0 @@
-package io.balsa.raft.message;
-
-/** A message between self-managed nodes (ADR 112). It travels in {@link ReleasedEncodings#JOIN_GROUP}, which other nodes ignore. */
-public sealed interface JoinMessage permits Greeting, GreetingReply {}

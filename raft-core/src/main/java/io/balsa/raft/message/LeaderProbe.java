@@ -1,6 +1,0 @@
-package io.balsa.raft.message;
-
-import io.balsa.raft.cluster.NodeId;
-
-/** Asks a peer whether it has a live leader (ADR 134). Like a {@link LevelProbe}, it is sent without a stamp. */
-public record LeaderProbe(NodeId from, NodeId to) implements HistoryMessage {}

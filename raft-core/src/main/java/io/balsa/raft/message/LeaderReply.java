@@ -1,6 +1,0 @@
-package io.balsa.raft.message;
-
-import io.balsa.raft.cluster.NodeId;
-
-/** The reply to a {@link LeaderProbe}. An earlier release never reports a leader. */
-public record LeaderReply(NodeId from, NodeId to, boolean hasLeader) implements HistoryMessage {}

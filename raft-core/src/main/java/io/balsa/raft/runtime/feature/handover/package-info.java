@@ -1,3 +1,0 @@
-/** Moves the leadership away from a slow state machine. */
-@org.jspecify.annotations.NullMarked
-package io.balsa.raft.runtime.feature.handover;

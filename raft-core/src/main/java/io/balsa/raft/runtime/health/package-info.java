@@ -1,3 +1,0 @@
-/** Health checks, stall detection and address validation. */
-@org.jspecify.annotations.NullMarked
-package io.balsa.raft.runtime.health;

@@ -1,3 +1,0 @@
-/** Runs many Raft groups on shared threads, storage and connections. */
-@org.jspecify.annotations.NullMarked
-package io.balsa.raft.runtime.host;

@@ -1,3 +1,0 @@
-/** Log writes with group commit, storage reads and scrubbing. */
-@org.jspecify.annotations.NullMarked
-package io.balsa.raft.runtime.log;

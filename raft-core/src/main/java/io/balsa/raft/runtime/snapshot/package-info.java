@@ -1,3 +1,0 @@
-/** Writing, receiving and exporting snapshots. */
-@org.jspecify.annotations.NullMarked
-package io.balsa.raft.runtime.snapshot;

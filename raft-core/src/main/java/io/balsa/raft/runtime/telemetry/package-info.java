@@ -1,3 +1,0 @@
-/** Events, metrics, Flight Recorder and log lines. */
-@org.jspecify.annotations.NullMarked
-package io.balsa.raft.runtime.telemetry;

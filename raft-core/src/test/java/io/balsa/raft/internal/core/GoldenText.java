@@ -1,0 +1,185 @@
+package io.balsa.raft.internal.core;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.internal.core.message.AppendEntries;
+import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
+import io.balsa.raft.internal.core.message.AppendEntriesRejected;
+import io.balsa.raft.internal.core.message.Heartbeat;
+import io.balsa.raft.internal.core.message.HeartbeatReply;
+import io.balsa.raft.internal.core.message.HistoryMessage;
+import io.balsa.raft.internal.core.message.InstallSnapshot;
+import io.balsa.raft.internal.core.message.InstallSnapshotReply;
+import io.balsa.raft.internal.core.message.Message;
+import io.balsa.raft.internal.core.message.NodeMessage;
+import io.balsa.raft.internal.core.message.PreVote;
+import io.balsa.raft.internal.core.message.PreVoteReply;
+import io.balsa.raft.internal.core.message.ReadReply;
+import io.balsa.raft.internal.core.message.ReadRequest;
+import io.balsa.raft.internal.core.message.RemovalInquiry;
+import io.balsa.raft.internal.core.message.RemovalReply;
+import io.balsa.raft.internal.core.message.RepairReply;
+import io.balsa.raft.internal.core.message.RepairRequest;
+import io.balsa.raft.internal.core.message.RequestVote;
+import io.balsa.raft.internal.core.message.RequestVoteReply;
+import io.balsa.raft.internal.core.message.TimeoutNow;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogEntry;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Formats messages, notices and server state for the golden scripts. A position is {@code index/term}, an entry is
+ * {@code term:command}, and a no-op's command is {@code -}.
+ */
+final class GoldenText {
+
+    private String text = "";
+
+    private GoldenText() {}
+
+    static String of(Message message) {
+        GoldenText formatter = new GoldenText();
+        formatter.format(message);
+        return message.from() + "->" + message.to() + " " + formatter.text + " term=" + message.term();
+    }
+
+    static String of(Notice notice) {
+        GoldenText formatter = new GoldenText();
+        formatter.format(notice);
+        return formatter.text;
+    }
+
+    static String status(TestServer server) {
+        RaftCore core = server.core();
+        return server.self() + " " + roleName(core) + " of term " + core.currentTerm() + ", vote "
+                + core.votedFor().map(Object::toString).orElse("-") + ", leader "
+                + core.leader().map(Object::toString).orElse("-") + ", commit " + core.commitIndex() + ", last "
+                + core.lastIndex() + "/" + core.termAt(core.lastIndex()) + ", durable " + core.durableIndex();
+    }
+
+    /** Each entry as term and command; {@code |} marks the commit index and {@code ~} the durable index. */
+    static String log(TestServer server) {
+        StringBuilder line = new StringBuilder(server.self() + ":");
+        long base = server.written().baseIndex();
+        line.append(base > 0 ? " snapshot of " + base : "");
+        for (long index = base; index <= server.core().lastIndex(); index++) {
+            if (index > base) {
+                line.append(' ').append(entry(server.written().entry(index)));
+            }
+            line.append(index == server.core().commitIndex() ? " |" : "");
+            line.append(index == server.core().durableIndex() ? " ~" : "");
+        }
+        return line.toString();
+    }
+
+    static String entries(TestServer server, long from, long to) {
+        List<String> all = new ArrayList<>();
+        long base = server.written().baseIndex();
+        if (from <= base) {
+            all.add("a snapshot of " + base);
+        }
+        for (long index = Math.max(from, base + 1); index <= to; index++) {
+            all.add(index + "=" + entry(server.written().entry(index)));
+        }
+        return String.join(" ", all);
+    }
+
+    private static String entry(LogEntry entry) {
+        String command = new String(entry.data(), StandardCharsets.UTF_8);
+        String content =
+                entry.kind() == EntryKind.MEMBERSHIP ? formatMembership(Membership.decode(entry.data())) : command;
+        return entry.term() + ":" + (entry.kind() == EntryKind.NO_OP ? "-" : content);
+    }
+
+    private static String roleName(RaftCore core) {
+        return switch (core.role()) {
+            case LEARNER -> "learner";
+            case FOLLOWER -> "follower";
+            case PRE_CANDIDATE -> "pre-candidate";
+            case CANDIDATE -> "candidate";
+            case LEADER -> "leader";
+        };
+    }
+
+    private static String outcome(boolean granted) {
+        return granted ? "granted" : "refused";
+    }
+
+    private void format(Message any) {
+        switch (any) {
+            case PreVote request -> text = "PreVote last=" + request.last();
+            case PreVoteReply reply ->
+                text = "PreVoteReply " + outcome(reply.granted())
+                        + (reply.removedAt() > 0 ? " removedAt=" + reply.removedAt() : "");
+            case RequestVote request ->
+                text = "RequestVote last=" + request.last() + (request.isRequested() ? " transfer" : "");
+            case RequestVoteReply reply -> text = "RequestVoteReply " + outcome(reply.granted());
+            case AppendEntries request -> onAppendEntries(request);
+            case AppendEntriesAccepted reply -> text = "Accepted match=" + reply.matchIndex();
+            case AppendEntriesRejected reply ->
+                text = "Rejected index=" + reply.rejectedIndex() + " hint=" + reply.hint();
+            case Heartbeat request -> text = "Heartbeat commit=" + request.leaderCommit() + " round=" + request.round();
+            case HeartbeatReply reply -> text = "HeartbeatReply round=" + reply.round();
+            case ReadRequest request -> onReadRequest(request);
+            case ReadReply reply -> text = "ReadReply index=" + reply.index();
+            case RepairRequest _ -> text = "RepairRequest";
+            case RepairReply reply -> text = "RepairReply last=" + reply.lastIndex();
+            case InstallSnapshot request ->
+                text = "InstallSnapshot last=" + request.snapshot().last() + " offset=" + request.offset() + " length="
+                        + request.data().size() + " size=" + request.snapshot().sizeBytes();
+            case InstallSnapshotReply reply ->
+                text = "InstallSnapshotReply last=" + reply.snapshot() + " received=" + reply.received();
+            case TimeoutNow _ -> text = "TimeoutNow";
+            case RemovalInquiry request -> text = request.toString();
+            case RemovalReply reply -> text = reply.toString();
+            case HistoryMessage message -> text = message.toString();
+            case NodeMessage message -> text = message.toString();
+        }
+    }
+
+    private void onAppendEntries(AppendEntries request) {
+        List<String> entries = new ArrayList<>();
+        for (EntryRun run : request.runs()) {
+            run.entries().forEach(entry -> entries.add(entry(entry)));
+        }
+        text = "AppendEntries prev=" + request.previous() + " " + entries + " commit=" + request.leaderCommit();
+    }
+
+    private void onReadRequest(ReadRequest request) {
+        text = "ReadRequest"; // omits the random id
+    }
+
+    private void format(Notice notice) {
+        switch (notice) {
+            case Notice.Appended appended ->
+                text = "appends " + appended.count() + " at " + appended.firstIndex() + "/" + appended.term();
+            case Notice.ProposalsRefused refused -> text = "refuses proposals: " + refused.reason();
+            case Notice.ReadReady ready -> text = "serves read " + ready.read() + " at " + ready.index();
+            case Notice.ReadFailed failed -> text = "fails read " + failed.read() + ": " + failed.reason();
+            case Notice.RoleChanged changed ->
+                text = "is " + changed.role() + " of term " + changed.term()
+                        + changed.leader().map(leader -> ", led by " + leader).orElse("");
+            case Notice.MembershipChanged changed ->
+                text = "uses membership " + formatMembership(changed.membership()) + " at " + changed.index();
+            case Notice.LeaseReady ready ->
+                text = "serves read " + ready.read() + " at " + ready.index() + " by its lease";
+            case Notice.ChangeDone done ->
+                text = "completes change " + done.request() + ": " + formatMembership(done.membership());
+            case Notice.ChangeRefused refused -> text = "refuses change " + refused.request() + ": " + refused.reason();
+            case Notice.ChangeUnknown unknown -> text = "does not know the outcome of change " + unknown.request();
+            case Notice.TransferDone done -> text = "completes transfer " + done.request() + " to " + done.leader();
+            case Notice.PeerSilence silence ->
+                text = "reports " + silence.peer() + (silence.silent() ? " as silent" : " as responding");
+            case Notice.StoreLost lost -> text = "finds that " + lost.peer() + " has lost its store";
+        }
+    }
+
+    /** The voters, then any outgoing voters and learners. */
+    private static String formatMembership(Membership membership) {
+        return membership.voters()
+                + (membership.isJoint() ? " outgoing=" + membership.outgoingVoters() : "")
+                + (membership.learners().isEmpty() ? "" : " learners=" + membership.learners());
+    }
+}
