@@ -1,9 +1,9 @@
 package io.balsa.raft;
 
 import io.balsa.raft.OpenCommand.Phase;
-import io.balsa.raft.internal.shared.support.OversizedTurns;
+import io.balsa.raft.internal.shared.support.LargeCommandLimiter;
+import io.balsa.raft.internal.shared.support.OverloadDetector;
 import io.balsa.raft.internal.shared.support.OwnedFuture;
-import io.balsa.raft.internal.shared.support.QueueHarm;
 import io.balsa.raft.internal.shared.support.SessionQueues;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,8 +29,8 @@ final class OpenCommands {
 
     private final Map<Long, OpenCommand> open = new LinkedHashMap<>(); // inserted in sequence order
     private final NavigableSet<Long> queued = new TreeSet<>();
-    private final OversizedTurns turns = new OversizedTurns();
-    private final QueueHarm harm = new QueueHarm();
+    private final LargeCommandLimiter turns = new LargeCommandLimiter();
+    private final OverloadDetector harm = new OverloadDetector();
     private final Runnable onGaveUpLate = this::onCallerGaveUp;
     private long queuedBytes;
     // Counted apart, so that one such command neither fills the queue nor needs an empty one.
@@ -63,7 +63,7 @@ final class OpenCommands {
     synchronized Optional<OpenCommand> add(byte[] command) {
         makePlaceFor(nextSequence);
         boolean isQueued = !isInWindow(nextSequence) || !queued.isEmpty() || isDraining;
-        long heldBytes = OversizedTurns.isOversized(command) ? queuedOversizedBytes : queuedBytes;
+        long heldBytes = LargeCommandLimiter.isOversized(command) ? queuedOversizedBytes : queuedBytes;
         boolean isFull = heldBytes > 0 && heldBytes + queuedBytesOf(command) > SessionQueues.MAX_SESSION_BYTES;
         SessionQueues limits = shared;
         boolean hasPlace = isInWindow(nextSequence); // which other sessions cannot take away
@@ -74,7 +74,7 @@ final class OpenCommands {
             return Optional.empty();
         }
         // A large command's wait for its turn stands in for retries, which have no such limit either.
-        BooleanSupplier isLate = limits == null || (hasPlace && OversizedTurns.isOversized(command))
+        BooleanSupplier isLate = limits == null || (hasPlace && LargeCommandLimiter.isOversized(command))
                 ? SessionQueues.NEVER_LATE
                 : limits.beginWait();
         CommandFuture answer = new CommandFuture(isLate, onGaveUpLate);
@@ -158,7 +158,7 @@ final class OpenCommands {
 
     private void count(byte[] command, int sign) {
         resizeShared(allQueuedBytes(), allQueuedBytes() + sign * queuedBytesOf(command));
-        if (OversizedTurns.isOversized(command)) {
+        if (LargeCommandLimiter.isOversized(command)) {
             queuedOversizedBytes += sign * queuedBytesOf(command);
         } else {
             queuedBytes += sign * queuedBytesOf(command);

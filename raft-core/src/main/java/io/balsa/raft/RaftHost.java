@@ -7,7 +7,7 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.internal.host.HostParts;
 import io.balsa.raft.internal.host.HostRuntime;
 import io.balsa.raft.internal.node.NodeRuntime;
-import io.balsa.raft.internal.runtime.agent.Seams;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.health.TransportChecks;
 import io.balsa.raft.internal.shared.support.SettingChecks;
 import io.balsa.raft.internal.shared.version.LibraryVersions;
@@ -361,7 +361,7 @@ public interface RaftHost extends AutoCloseable {
             HostParts.Replicas replicas = replicas(cluster, id, config, List.copyOf(all), List.copyOf(openHooks));
             return new HostRuntime(
                     new HostParts(cluster, id, storage, transport, config, replicas, deleteData, limits),
-                    Seams.production(id, config.idleStrategy()));
+                    NodeEnvironment.production(id, config.idleStrategy()));
         }
 
         private List<String> problems() {
@@ -390,7 +390,7 @@ public interface RaftHost extends AutoCloseable {
                 RaftConfig config,
                 List<GroupSetup> setups,
                 List<ObjIntConsumer<RaftNode>> hooks) {
-            return (group, initial, storage, transport, seams) -> {
+            return (group, initial, storage, transport, environment) -> {
                 RaftNode.Builder replica = new RaftNode.Builder(config);
                 NodeRuntime node = null;
                 try {
@@ -401,7 +401,7 @@ public interface RaftHost extends AutoCloseable {
                             .transport(transport)
                             .config(config)
                             .spec()
-                            .buildHosted(initial, seams);
+                            .buildHosted(initial, environment);
                     for (ObjIntConsumer<RaftNode> hook : hooks) {
                         hook.accept(node, group);
                     }

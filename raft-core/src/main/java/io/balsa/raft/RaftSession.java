@@ -6,7 +6,7 @@ import io.balsa.raft.internal.shared.session.SessionRefusal;
 import io.balsa.raft.internal.shared.session.SessionRequest;
 import io.balsa.raft.internal.shared.session.SessionScope;
 import io.balsa.raft.internal.shared.support.ContextLoader;
-import io.balsa.raft.internal.shared.support.OversizedTurns;
+import io.balsa.raft.internal.shared.support.LargeCommandLimiter;
 import io.balsa.raft.internal.shared.support.RelayFuture;
 import io.balsa.raft.internal.shared.support.SessionQueues;
 import java.nio.ByteBuffer;
@@ -324,7 +324,7 @@ public final class RaftSession {
     }
 
     private void send(OpenCommand command) {
-        if (OversizedTurns.isOversized(command.command())) {
+        if (LargeCommandLimiter.isOversized(command.command())) {
             ownWhileWaiting(command); // first, because another thread may send it as soon as it waits
             if (!commands.takesTurn(command)) {
                 return;

@@ -3,10 +3,10 @@ package io.balsa.raft;
 import io.balsa.raft.internal.shared.session.FailureMessage;
 import io.balsa.raft.internal.shared.session.SessionAnswer;
 import io.balsa.raft.internal.shared.support.ContextLoader;
+import io.balsa.raft.internal.shared.support.CurrentCaller;
 import io.balsa.raft.internal.shared.support.LocalChannel;
 import io.balsa.raft.internal.shared.support.RelayFuture;
 import io.balsa.raft.internal.shared.support.SessionQueues;
-import io.balsa.raft.internal.shared.support.WrappedCalls;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +99,7 @@ final class SessionExchange {
         CompletableFuture<byte[]> answer;
         try {
             answer = Objects.requireNonNull(
-                    WrappedCalls.ofSession(asker::onReached, this::propose), "the session channel returned null");
+                    CurrentCaller.ofSession(asker::onReached, this::propose), "the session channel returned null");
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.junit.jupiter.api.Named.named;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.balsa.raft.internal.shared.support.CurrentCaller;
 import io.balsa.raft.internal.shared.support.OwnedFuture;
 import io.balsa.raft.internal.shared.support.SessionQueues;
-import io.balsa.raft.internal.shared.support.WrappedCalls;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -654,7 +654,7 @@ class SessionQueueTest {
 
     private SessionChannel channelTo(SessionQueues node) {
         return request -> {
-            WrappedCalls.onSessionRequest(node);
+            CurrentCaller.onSessionRequest(node);
             return hold(request);
         };
     }

@@ -20,8 +20,8 @@ import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.fixtures.nodes.Counter;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.internal.node.NodeRuntime;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.remote.http.AccessControl;
@@ -185,7 +185,8 @@ class CoordinationCommandsTest {
                 Runnable::run,
                 new EventEmitter(id),
                 NodeParts.Options.DEFAULT);
-        return new NodeRuntime(parts, Seams.production(id, config.idleStrategy()), new SupportedLevels(3, 1, 1));
+        return new NodeRuntime(
+                parts, NodeEnvironment.production(id, config.idleStrategy()), new SupportedLevels(3, 1, 1));
     }
 
     private RaftNode servedGroup() {

@@ -27,7 +27,7 @@ import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.internal.core.identity.History;
 import io.balsa.raft.internal.runtime.state.GroupState;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.metrics.RaftMetrics.Table;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
@@ -192,7 +192,7 @@ class IndexOperationsTest {
         await().until(() -> {
             propose(leader, "remove 2");
             leader.snapshots().trigger().join();
-            return NodeDoor.of(leader).diagnosis().orElseThrow().firstLogIndex()
+            return NodeAccess.of(leader).diagnosis().orElseThrow().firstLogIndex()
                     > learner.status().lastIndex() + 1;
         });
         nodes.network.heal();

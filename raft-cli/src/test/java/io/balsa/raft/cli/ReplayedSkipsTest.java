@@ -27,7 +27,7 @@ import io.balsa.raft.internal.core.identity.History;
 import io.balsa.raft.internal.runtime.state.GroupState;
 import io.balsa.raft.internal.shared.access.ApplyFailure;
 import io.balsa.raft.internal.shared.access.Diagnosis;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -422,7 +422,7 @@ class ReplayedSkipsTest {
     }
 
     private static Diagnosis facts(RaftNode node) {
-        return NodeDoor.of(node).diagnosis().orElseThrow();
+        return NodeAccess.of(node).diagnosis().orElseThrow();
     }
 
     private static byte[] bytes(String text) {

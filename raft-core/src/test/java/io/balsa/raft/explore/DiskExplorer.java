@@ -173,7 +173,7 @@ final class DiskExplorer {
             note(Milestone.VOTE_FOR_LOST_STORE, isForLostStore && late.isVote());
             note(
                     Milestone.CONFIRMATION_FOR_LOST_STORE,
-                    isForLostStore && late.stamp().report() instanceof Report.SeatConfirmation);
+                    isForLostStore && late.header().report() instanceof Report.SeatConfirmation);
             State taken = state.copy();
             taken.late = null;
             step(taken, late.to(), late, List.of());

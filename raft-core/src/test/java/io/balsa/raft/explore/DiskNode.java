@@ -24,10 +24,10 @@ import io.balsa.raft.internal.core.identity.History;
 import io.balsa.raft.internal.core.identity.IdentityRules;
 import io.balsa.raft.internal.core.identity.OperatorBootstrap;
 import io.balsa.raft.internal.core.identity.StoreOrigin;
-import io.balsa.raft.internal.core.message.GreetingReply;
 import io.balsa.raft.internal.core.message.Heartbeat;
 import io.balsa.raft.internal.core.message.HeartbeatReply;
 import io.balsa.raft.internal.core.message.HistoryRefusal;
+import io.balsa.raft.internal.core.message.JoinProbeReply;
 import io.balsa.raft.internal.core.message.LevelProbe;
 import io.balsa.raft.internal.core.message.LevelReply;
 import io.balsa.raft.internal.core.message.Message;
@@ -39,7 +39,7 @@ import io.balsa.raft.internal.feature.history.FirstEntries;
 import io.balsa.raft.internal.feature.history.GroupLog;
 import io.balsa.raft.internal.feature.history.SteppedGate;
 import io.balsa.raft.internal.runtime.agent.StoreMark;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.state.GroupState;
 import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryKind;
@@ -63,7 +63,7 @@ import java.util.stream.Stream;
 
 /**
  * One process of a voter: the real core and identity rules, assembled as in {@code StateAssembly}. Each event runs to its end, including
- * its syncs. Messages and stamps pass through the real codecs.
+ * its syncs. Messages and headers pass through the real codecs.
  */
 final class DiskNode {
 
@@ -100,8 +100,8 @@ final class DiskNode {
         WIPE
     }
 
-    /** A {@link Message}, {@link Hello} or {@link GreetingReply} in flight. */
-    record Packet(NodeId from, NodeId to, Object body, Stamp stamp, long hash) implements Stimulus {
+    /** A {@link Message}, {@link Hello} or {@link JoinProbeReply} in flight. */
+    record Packet(NodeId from, NodeId to, Object body, MessageHeader header, long hash) implements Stimulus {
 
         boolean isVote() {
             return body instanceof RequestVoteReply vote && vote.granted();
@@ -132,7 +132,7 @@ final class DiskNode {
         }
     }
 
-    /** What the rules read of a greeting, beside its stamp. */
+    /** What the rules read of a greeting, beside its header. */
     private record Hello(long commitIndex) {}
 
     /** @param prefix a hash of the log up to and including this entry */
@@ -191,7 +191,7 @@ final class DiskNode {
     private final SteppedGate gate;
     private final BootstrapSurvey survey;
     private final Wire wire = new Wire();
-    private final SortedMap<NodeId, Stamp> surveyed = new TreeMap<>();
+    private final SortedMap<NodeId, MessageHeader> surveyed = new TreeMap<>();
     private final List<Supplier<Packet>> sent = new ArrayList<>(); // lazy, because a replay discards them
     private final boolean startsByMajority;
     private StoreOrigin origin;
@@ -309,8 +309,8 @@ final class DiskNode {
             }
             case BOOTSTRAP -> peers.forEach(peer -> gate.probe(peer, SURVEY_NONCE));
             case GREET ->
-                peers.forEach(peer ->
-                        post(peer, new Hello(core.commitIndex()), gate.stamper().stamp(peer)));
+                peers.forEach(peer -> post(
+                        peer, new Hello(core.commitIndex()), gate.headerWriter().header(peer)));
             case PROBE -> {
                 rules.election()
                         .awaited()
@@ -336,7 +336,7 @@ final class DiskNode {
     /** Wins by a majority, as an earlier release did, by inventing what is missing. A voter of an unknown store gets an empty seat. */
     private void doWithout(List<NodeId> voters) {
         for (NodeId voter : voters) {
-            Stamp empty = emptyStampOf(voter);
+            MessageHeader empty = emptyStampOf(voter);
             gate.deliver(new RequestVoteReply(core.currentTerm(), voter, self, true, empty.storeId(), 0), empty);
         }
         for (NodeId voter : voters) {
@@ -346,20 +346,21 @@ final class DiskNode {
         }
     }
 
-    private Stamp emptyStampOf(NodeId voter) {
+    private MessageHeader emptyStampOf(NodeId voter) {
         long store = rules.election().stores().getOrDefault(voter, 0L);
-        return new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, store, 0, Readiness.READY);
+        return new MessageHeader(
+                History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, store, 0, Readiness.READY);
     }
 
     private void receive(Packet packet) {
         arrivals++;
-        Stamp peer = packet.stamp;
+        MessageHeader peer = packet.header;
         if (packet.body instanceof Hello hello) {
             answer(packet.from, hello, peer);
-        } else if (packet.body instanceof GreetingReply reply) {
+        } else if (packet.body instanceof JoinProbeReply reply) {
             survey.onAnswer(
                     packet.from,
-                    new GreetingReply(
+                    new JoinProbeReply(
                             0, arrivals, reply.hasData(), reply.historyId(), reply.refusal(), false, reply.last()));
             rules.election().onCommittedHistory(packet.from, reply.historyId());
         } else {
@@ -387,7 +388,7 @@ final class DiskNode {
     }
 
     /** Follows {@code SelfManagement}. */
-    private void answer(NodeId from, Hello hello, Stamp peer) {
+    private void answer(NodeId from, Hello hello, MessageHeader peer) {
         survey.observe(from, peer, hello.commitIndex);
         rules.election().observe(from, peer);
         long heardOf =
@@ -395,12 +396,12 @@ final class DiskNode {
         long history = log.isEstablished() ? log.committedHistory().id() : heardOf;
         String refusal = rules.election().heardOf() == 0 ? "" : "evidence";
         LogPosition last = scope.has(Option.EARLIER_ENTRY) ? core.last() : LogPosition.ZERO; // no marked store reads it
-        post(from, new GreetingReply(0, 0, survey.hasData(), history, refusal, false, last), Stamp.ABSENT);
+        post(from, new JoinProbeReply(0, 0, survey.hasData(), history, refusal, false, last), MessageHeader.ABSENT);
     }
 
     /** Follows {@code GroupStateCoordinator}. */
-    private void onSurveyed(NodeId from, Stamp peer) {
-        surveyed.put(self, gate.stamper().stamp(self));
+    private void onSurveyed(NodeId from, MessageHeader peer) {
+        surveyed.put(self, gate.headerWriter().header(self));
         surveyed.put(from, peer);
         OperatorBootstrap request = new OperatorBootstrap(core, log, rules.election(), 0);
         if (request.refusal().isEmpty() && request.start(surveyed)) {
@@ -412,7 +413,7 @@ final class DiskNode {
     }
 
     private void dispatch(Ready ready) {
-        gate.stamper().onReady(ready);
+        gate.headerWriter().onReady(ready);
         ready.hardState().ifPresent(storage::writeHardState);
         ready.repair().filter(target -> target.index() > 0).ifPresent(storage::beginRepair);
         ready.entries().forEach(storage::append);
@@ -431,21 +432,21 @@ final class DiskNode {
     }
 
     private void post(Message message) {
-        byte[] stamp = gate.stamper().stampFor(message);
-        sent.add(() -> decode(new Frame(0, Lane.URGENT, MessageCodec.encode(stamp, message))));
+        byte[] header = gate.headerWriter().headerFor(message);
+        sent.add(() -> decode(new Frame(0, Lane.URGENT, MessageCodec.encode(header, message))));
     }
 
-    private void post(NodeId to, Object body, Stamp stamp) {
-        sent.add(() -> packet(to, body, stamp));
+    private void post(NodeId to, Object body, MessageHeader header) {
+        sent.add(() -> packet(to, body, header));
     }
 
     private Packet decode(Frame frame) {
         Message message = MessageCodec.decode(frame.joined());
-        return packet(message.to(), withRound(message, 0), Stamp.of(frame.joined(), message));
+        return packet(message.to(), withRound(message, 0), MessageHeader.of(frame.joined(), message));
     }
 
-    private Packet packet(NodeId to, Object body, Stamp stamp) {
-        return new Packet(self, to, body, stamp, Fingerprint.of(List.of(self, to, body, stamp)));
+    private Packet packet(NodeId to, Object body, MessageHeader header) {
+        return new Packet(self, to, body, header, Fingerprint.of(List.of(self, to, body, header)));
     }
 
     // --- state and outputs ---

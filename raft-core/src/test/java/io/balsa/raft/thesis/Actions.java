@@ -5,8 +5,8 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.Readiness;
 import io.balsa.raft.internal.core.Setup;
 import io.balsa.raft.internal.core.TestServer;
@@ -84,13 +84,13 @@ final class Actions {
 
     /** Why the request was refused; empty if it was not, or not yet. */
     static Optional<ChangeRefusal> refusal(TestServer server) {
-        return notices(server, Notice.ChangeRefused.class).stream()
-                .map(Notice.ChangeRefused::reason)
+        return coreEvents(server, CoreEvent.ChangeRefused.class).stream()
+                .map(CoreEvent.ChangeRefused::reason)
                 .findFirst();
     }
 
-    static <T extends Notice> List<T> notices(TestServer server, Class<T> kind) {
-        return server.takeNotices().stream()
+    static <T extends CoreEvent> List<T> coreEvents(TestServer server, Class<T> kind) {
+        return server.takeCoreEvents().stream()
                 .filter(kind::isInstance)
                 .map(kind::cast)
                 .toList();

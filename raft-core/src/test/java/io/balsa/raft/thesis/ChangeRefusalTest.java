@@ -36,7 +36,7 @@ class ChangeRefusalTest {
     private static void assertRefused(TestServer server, Consumer<TestServer> request, ChangeRefusal reason) {
         long last = server.core().lastIndex();
         Membership before = server.core().membership();
-        server.takeNotices();
+        server.takeCoreEvents();
 
         request.accept(server);
 

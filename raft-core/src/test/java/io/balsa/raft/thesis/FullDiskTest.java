@@ -10,13 +10,13 @@ import static io.balsa.raft.internal.core.Setup.append;
 import static io.balsa.raft.internal.core.Setup.at;
 import static io.balsa.raft.internal.core.Setup.propose;
 import static io.balsa.raft.internal.core.Setup.run;
-import static io.balsa.raft.thesis.Actions.notices;
+import static io.balsa.raft.thesis.Actions.coreEvents;
 import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.Setup;
 import io.balsa.raft.internal.core.TestServer;
 import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
@@ -46,9 +46,9 @@ class FullDiskTest {
         server.handle(new Input.DiskSpaceChanged(true));
     }
 
-    private static List<Notice.Refusal> refusals(TestServer server) {
-        return notices(server, Notice.ProposalsRefused.class).stream()
-                .map(Notice.ProposalsRefused::reason)
+    private static List<CoreEvent.Refusal> refusals(TestServer server) {
+        return coreEvents(server, CoreEvent.ProposalsRefused.class).stream()
+                .map(CoreEvent.ProposalsRefused::reason)
                 .toList();
     }
 
@@ -60,7 +60,7 @@ class FullDiskTest {
         long last = leader.core().lastIndex();
 
         propose(leader, "x");
-        assertThat(refusals(leader)).containsExactly(Notice.Refusal.DISK_FULL);
+        assertThat(refusals(leader)).containsExactly(CoreEvent.Refusal.DISK_FULL);
         assertThat(leader.core().lastIndex()).isEqualTo(last);
 
         freeDisk(leader);
@@ -106,8 +106,8 @@ class FullDiskTest {
             follower.receive(new ReadReply(1, ONE, TWO, id, readIndex));
         }
 
-        assertThat(follower.takeNotices())
-                .contains(new Notice.ReadReady(2, 2), new Notice.ReadFailed(3, Notice.Refusal.NOT_LEADER));
+        assertThat(follower.takeCoreEvents())
+                .contains(new CoreEvent.ReadReady(2, 2), new CoreEvent.ReadFailed(3, CoreEvent.Refusal.NOT_LEADER));
     }
 
     @Test

@@ -6,12 +6,12 @@ import static io.balsa.raft.internal.core.Setup.ONE;
 import static io.balsa.raft.internal.core.Setup.THREE;
 import static io.balsa.raft.internal.core.Setup.TWO;
 import static io.balsa.raft.internal.core.Setup.propose;
-import static io.balsa.raft.thesis.Actions.notices;
+import static io.balsa.raft.thesis.Actions.coreEvents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.Readiness;
 import io.balsa.raft.internal.core.Setup;
 import io.balsa.raft.internal.core.TestServer;
@@ -43,9 +43,9 @@ final class FullFollowersTest {
         long lastIndex = leader.core().lastIndex();
         propose(leader, "x");
         boolean appended = leader.core().lastIndex() > lastIndex;
-        assertThat(notices(leader, Notice.ProposalsRefused.class))
-                .extracting(Notice.ProposalsRefused::reason)
-                .isEqualTo(appended ? List.of() : List.of(Notice.Refusal.DISK_FULL));
+        assertThat(coreEvents(leader, CoreEvent.ProposalsRefused.class))
+                .extracting(CoreEvent.ProposalsRefused::reason)
+                .isEqualTo(appended ? List.of() : List.of(CoreEvent.Refusal.DISK_FULL));
         return appended;
     }
 

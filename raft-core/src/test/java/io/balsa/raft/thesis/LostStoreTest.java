@@ -5,19 +5,19 @@ import static io.balsa.raft.internal.core.Setup.THREE;
 import static io.balsa.raft.internal.core.Setup.storeOf;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.coreEvents;
 import static io.balsa.raft.thesis.Actions.id;
 import static io.balsa.raft.thesis.Actions.learners;
 import static io.balsa.raft.thesis.Actions.member;
 import static io.balsa.raft.thesis.Actions.nextRound;
-import static io.balsa.raft.thesis.Actions.notices;
 import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
 import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
 import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.Setup;
 import io.balsa.raft.internal.core.TestServer;
 import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
@@ -133,26 +133,26 @@ class LostStoreTest {
         replyFromThree(leader, nextRound(leader), OLD_STORE);
         replyFromThree(leader, nextRound(leader), NEW_STORE);
         leader.handle(new Input.ReadRequested(1));
-        leader.takeNotices();
+        leader.takeCoreEvents();
         long round = leader.takeSent(Heartbeat.class).get(0).round();
 
         replyFromThree(leader, round - 1, OLD_STORE);
-        assertThat(notices(leader, Notice.ReadReady.class)).isEmpty();
+        assertThat(coreEvents(leader, CoreEvent.ReadReady.class)).isEmpty();
         replyFromThree(leader, round, NEW_STORE);
 
-        assertThat(notices(leader, Notice.ReadReady.class)).hasSize(1);
+        assertThat(coreEvents(leader, CoreEvent.ReadReady.class)).hasSize(1);
     }
 
     @Test
     @DisplayName("is detected at its first reply, if the membership records the lost store")
     void isDetectedFromTheMembership() {
         TestServer leader = Setup.cluster(3).withStoreIds().log(1, 1).leader(1);
-        leader.takeNotices();
+        leader.takeCoreEvents();
 
         replyFromThree(leader, 1, NEW_STORE);
         replyFromThree(leader, 1, storeOf(3)); // late
 
-        assertThat(notices(leader, Notice.StoreLost.class)).hasSize(1);
+        assertThat(coreEvents(leader, CoreEvent.StoreLost.class)).hasSize(1);
         assertThat(countsForCommit(leader, storeOf(3))).isFalse();
         assertThat(countsForCommit(leader, NEW_STORE)).isFalse();
     }

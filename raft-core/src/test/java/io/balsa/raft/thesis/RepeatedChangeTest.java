@@ -13,8 +13,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.MembershipChange;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.Setup;
 import io.balsa.raft.internal.core.TestServer;
 import io.balsa.raft.internal.core.message.Heartbeat;
@@ -76,12 +76,12 @@ class RepeatedChangeTest {
 
     private List<String> outcomes() {
         List<String> outcomes = new ArrayList<>();
-        for (Notice notice : leader.takeNotices()) {
-            if (notice instanceof Notice.ChangeDone done) {
+        for (CoreEvent coreEvent : leader.takeCoreEvents()) {
+            if (coreEvent instanceof CoreEvent.ChangeDone done) {
                 outcomes.add(done.request() + " done");
-            } else if (notice instanceof Notice.ChangeRefused refused) {
+            } else if (coreEvent instanceof CoreEvent.ChangeRefused refused) {
                 outcomes.add(refused.request() + " " + refused.reason());
-            } else if (notice instanceof Notice.ChangeUnknown unknown) {
+            } else if (coreEvent instanceof CoreEvent.ChangeUnknown unknown) {
                 outcomes.add(unknown.request() + " unknown");
             }
         }
@@ -129,7 +129,7 @@ class RepeatedChangeTest {
             acknowledgeUntilIdle(2, 3, 4);
             replyToNextHeartbeat(2, 3, 4);
 
-            assertThat(Actions.notices(leader, Notice.ChangeDone.class))
+            assertThat(Actions.coreEvents(leader, CoreEvent.ChangeDone.class))
                     .extracting(done ->
                             done.request() + ": priority " + done.membership().priorityOf(id(2)))
                     .containsExactly("1: priority 1", "2: priority 0");
@@ -144,7 +144,7 @@ class RepeatedChangeTest {
 
             acknowledgeUntilIdle(2, 3, 4);
 
-            assertThat(Actions.notices(leader, Notice.ChangeDone.class))
+            assertThat(Actions.coreEvents(leader, CoreEvent.ChangeDone.class))
                     .extracting(done ->
                             done.request() + ": priority " + done.membership().priorityOf(id(2)))
                     .containsExactly("2: priority 1", "1: priority 0");

@@ -10,8 +10,8 @@ import static io.balsa.raft.internal.core.Setup.append;
 import static io.balsa.raft.internal.core.Setup.propose;
 import static io.balsa.raft.internal.core.Setup.run;
 import static io.balsa.raft.thesis.Actions.confirmLatestRound;
+import static io.balsa.raft.thesis.Actions.coreEvents;
 import static io.balsa.raft.thesis.Actions.member;
-import static io.balsa.raft.thesis.Actions.notices;
 import static io.balsa.raft.thesis.Actions.refusal;
 import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
 import static io.balsa.raft.thesis.Actions.transfer;
@@ -22,7 +22,7 @@ import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Setup;
 import io.balsa.raft.internal.core.TestServer;
 import io.balsa.raft.internal.core.message.Heartbeat;
@@ -90,14 +90,14 @@ class Section3_10_TransferTest {
         long last = leader.core().lastIndex();
         transfer(leader, 2);
         confirmLatestRound(leader, 2);
-        leader.takeNotices();
+        leader.takeCoreEvents();
 
         propose(leader, "x");
 
         assertThat(leader.core().lastIndex()).isEqualTo(last);
-        assertThat(notices(leader, Notice.ProposalsRefused.class))
-                .extracting(Notice.ProposalsRefused::reason)
-                .containsExactly(Notice.Refusal.TRANSFER_IN_PROGRESS);
+        assertThat(coreEvents(leader, CoreEvent.ProposalsRefused.class))
+                .extracting(CoreEvent.ProposalsRefused::reason)
+                .containsExactly(CoreEvent.Refusal.TRANSFER_IN_PROGRESS);
     }
 
     @Test
@@ -158,12 +158,12 @@ class Section3_10_TransferTest {
         transfer(leader, 2);
         confirmLatestRound(leader, 2);
         leader.receive(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), RequestVote.Cause.TRANSFER));
-        assertThat(notices(leader, Notice.TransferDone.class)).isEmpty();
+        assertThat(coreEvents(leader, CoreEvent.TransferDone.class)).isEmpty();
 
         leader.receive(new Heartbeat(4, THREE, ONE, 0, 1));
 
-        assertThat(notices(leader, Notice.TransferDone.class))
-                .containsExactly(new Notice.TransferDone(Actions.REQUEST, THREE));
+        assertThat(coreEvents(leader, CoreEvent.TransferDone.class))
+                .containsExactly(new CoreEvent.TransferDone(Actions.REQUEST, THREE));
     }
 
     @Test
@@ -173,7 +173,7 @@ class Section3_10_TransferTest {
         transfer(leader, 2);
         confirmLatestRound(leader, 2);
         leader.receive(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), RequestVote.Cause.TRANSFER));
-        leader.takeNotices();
+        leader.takeCoreEvents();
 
         leader.advanceTime(2 * ELECTION_TIMEOUT);
 

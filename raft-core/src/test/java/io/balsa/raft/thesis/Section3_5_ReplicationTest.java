@@ -11,7 +11,7 @@ import static io.balsa.raft.internal.core.Setup.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Setup;
 import io.balsa.raft.internal.core.TestServer;
 import io.balsa.raft.internal.core.message.AppendEntries;
@@ -46,9 +46,9 @@ class Section3_5_ReplicationTest {
         AppendEntries request = new AppendEntries(2, ONE, TWO, at(1, 2), List.of(run(2, 2, "x", "y")), 1);
         assertThat(leader.takeSent())
                 .containsExactly(request, new AppendEntries(2, ONE, THREE, request.previous(), request.runs(), 1));
-        assertThat(leader.takeNotices())
+        assertThat(leader.takeCoreEvents())
                 .containsExactly(
-                        new Notice.Appended(/* batch= */ 7, /* firstIndex= */ 2, /* term= */ 2, /* count= */ 2));
+                        new CoreEvent.Appended(/* batch= */ 7, /* firstIndex= */ 2, /* term= */ 2, /* count= */ 2));
     }
 
     @Test
@@ -58,8 +58,8 @@ class Section3_5_ReplicationTest {
 
         propose(follower, "x");
 
-        assertThat(follower.takeNotices())
-                .containsExactly(new Notice.ProposalsRefused(7, 0, Notice.Refusal.NOT_LEADER));
+        assertThat(follower.takeCoreEvents())
+                .containsExactly(new CoreEvent.ProposalsRefused(7, 0, CoreEvent.Refusal.NOT_LEADER));
         assertThat(follower.written().lastIndex()).isZero();
     }
 
@@ -156,18 +156,18 @@ class Section3_5_ReplicationTest {
         TestServer leader = Setup.cluster(3).maxBatchBytes(1).uncommitted(60).leader(1);
 
         propose(leader, "x", "y", "z");
-        List<Notice> whenFull = leader.takeNotices();
+        List<CoreEvent> whenFull = leader.takeCoreEvents();
         acknowledge(leader, 2, 3);
         acknowledge(leader, 3, 3);
         propose(leader, "z");
 
         assertThat(whenFull)
                 .containsExactly(
-                        new Notice.Appended(/* batch= */ 7, /* firstIndex= */ 2, /* term= */ 2, /* count= */ 2),
-                        new Notice.ProposalsRefused(7, 2, Notice.Refusal.OVERLOADED));
-        assertThat(leader.takeNotices())
+                        new CoreEvent.Appended(/* batch= */ 7, /* firstIndex= */ 2, /* term= */ 2, /* count= */ 2),
+                        new CoreEvent.ProposalsRefused(7, 2, CoreEvent.Refusal.OVERLOADED));
+        assertThat(leader.takeCoreEvents())
                 .containsExactly(
-                        new Notice.Appended(/* batch= */ 7, /* firstIndex= */ 4, /* term= */ 2, /* count= */ 1));
+                        new CoreEvent.Appended(/* batch= */ 7, /* firstIndex= */ 4, /* term= */ 2, /* count= */ 1));
     }
 
     // --- the follower ---

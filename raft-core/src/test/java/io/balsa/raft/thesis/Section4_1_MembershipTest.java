@@ -8,19 +8,19 @@ import static io.balsa.raft.internal.core.Setup.append;
 import static io.balsa.raft.internal.core.Setup.run;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.coreEvents;
 import static io.balsa.raft.thesis.Actions.id;
 import static io.balsa.raft.thesis.Actions.leaderWithLearner;
 import static io.balsa.raft.thesis.Actions.learners;
 import static io.balsa.raft.thesis.Actions.member;
 import static io.balsa.raft.thesis.Actions.membershipEntry;
-import static io.balsa.raft.thesis.Actions.notices;
 import static io.balsa.raft.thesis.Actions.ofVoters;
 import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
 import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.ChangeRefusal;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Setup;
 import io.balsa.raft.internal.core.TestServer;
 import io.balsa.raft.internal.core.message.AppendEntries;
@@ -43,7 +43,7 @@ class Section4_1_MembershipTest {
 
         assertThat(voters(leader)).containsExactly(1L, 2L, 3L, 4L);
         assertThat(leader.core().membershipIndex()).isEqualTo(leader.core().lastIndex());
-        assertThat(notices(leader, Notice.ChangeDone.class)).isEmpty();
+        assertThat(coreEvents(leader, CoreEvent.ChangeDone.class)).isEmpty();
     }
 
     @Test
@@ -59,9 +59,9 @@ class Section4_1_MembershipTest {
         acknowledge(leader, 4, index);
 
         assertThat(leader.core().commitIndex()).isEqualTo(index);
-        assertThat(notices(leader, Notice.ChangeDone.class))
+        assertThat(coreEvents(leader, CoreEvent.ChangeDone.class))
                 .containsExactly(
-                        new Notice.ChangeDone(Actions.REQUEST, leader.core().membership(), index));
+                        new CoreEvent.ChangeDone(Actions.REQUEST, leader.core().membership(), index));
     }
 
     @Test
@@ -72,7 +72,7 @@ class Section4_1_MembershipTest {
         follower.receive(append(1, LogPosition.ZERO, 0, membershipEntry(1, 1, ofVoters(1, 2))));
 
         assertThat(voters(follower)).containsExactly(1L, 2L);
-        assertThat(notices(follower, Notice.MembershipChanged.class)).hasSize(1);
+        assertThat(coreEvents(follower, CoreEvent.MembershipChanged.class)).hasSize(1);
     }
 
     @Test
@@ -135,7 +135,7 @@ class Section4_1_MembershipTest {
 
         leader.receive(new Heartbeat(9, TWO, ONE, 0, 1));
 
-        assertThat(notices(leader, Notice.ChangeUnknown.class))
-                .containsExactly(new Notice.ChangeUnknown(Actions.REQUEST));
+        assertThat(coreEvents(leader, CoreEvent.ChangeUnknown.class))
+                .containsExactly(new CoreEvent.ChangeUnknown(Actions.REQUEST));
     }
 }

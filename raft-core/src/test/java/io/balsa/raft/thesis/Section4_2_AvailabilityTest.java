@@ -9,12 +9,12 @@ import static io.balsa.raft.internal.core.Setup.append;
 import static io.balsa.raft.internal.core.Setup.run;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.coreEvents;
 import static io.balsa.raft.thesis.Actions.id;
 import static io.balsa.raft.thesis.Actions.leaderWithLearner;
 import static io.balsa.raft.thesis.Actions.learners;
 import static io.balsa.raft.thesis.Actions.member;
 import static io.balsa.raft.thesis.Actions.membershipEntry;
-import static io.balsa.raft.thesis.Actions.notices;
 import static io.balsa.raft.thesis.Actions.ofVoters;
 import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
 import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Setup;
 import io.balsa.raft.internal.core.TestServer;
 import io.balsa.raft.internal.core.message.AppendEntries;
@@ -124,14 +124,14 @@ class Section4_2_AvailabilityTest {
         TestServer leader = leaderWithLearner();
         change(leader, begin().remove(id(1)));
         leader.takeSent();
-        leader.takeNotices();
+        leader.takeCoreEvents();
 
         syncAndAcknowledge(leader, 2, 3);
 
         List<Message> sent = leader.takeSent();
         assertThat(sent).filteredOn(Heartbeat.class::isInstance).hasSize(3);
         assertThat(sent).filteredOn(TimeoutNow.class::isInstance).hasSize(1);
-        assertThat(notices(leader, Notice.ChangeDone.class)).hasSize(1);
+        assertThat(coreEvents(leader, CoreEvent.ChangeDone.class)).hasSize(1);
     }
 
     @Test

@@ -3,10 +3,10 @@ package io.balsa.raft.thesis;
 import static io.balsa.raft.internal.core.Setup.acknowledge;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.coreEvents;
 import static io.balsa.raft.thesis.Actions.id;
 import static io.balsa.raft.thesis.Actions.learners;
 import static io.balsa.raft.thesis.Actions.member;
-import static io.balsa.raft.thesis.Actions.notices;
 import static io.balsa.raft.thesis.Actions.outgoing;
 import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
 import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
@@ -15,8 +15,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.Setup;
 import io.balsa.raft.internal.core.TestServer;
 import io.balsa.raft.internal.core.message.Heartbeat;
@@ -42,7 +42,7 @@ class Section4_3_JointConsensusTest {
         change(leader, begin().remove(id(2)).remove(id(3)).promote(id(4)).promote(id(5)));
         leader.sync();
         leader.takeSent();
-        leader.takeNotices();
+        leader.takeCoreEvents();
         return leader;
     }
 
@@ -137,10 +137,10 @@ class Section4_3_JointConsensusTest {
 
         replyToHeartbeat(leader, 2, round, /* storeId= */ 0);
         replyToHeartbeat(leader, 3, round, /* storeId= */ 0);
-        assertThat(notices(leader, Notice.ReadReady.class)).isEmpty();
+        assertThat(coreEvents(leader, CoreEvent.ReadReady.class)).isEmpty();
         replyToHeartbeat(leader, 4, round, /* storeId= */ 0);
 
-        assertThat(notices(leader, Notice.ReadReady.class)).hasSize(1);
+        assertThat(coreEvents(leader, CoreEvent.ReadReady.class)).hasSize(1);
     }
 
     @Test
@@ -156,7 +156,7 @@ class Section4_3_JointConsensusTest {
         assertThat(voters(leader)).containsExactly(1L, 4L, 5L);
         assertThat(leader.core().membership().isJoint()).isFalse();
         assertThat(leader.core().lastIndex()).isEqualTo(index + 1);
-        assertThat(notices(leader, Notice.ChangeDone.class)).isEmpty();
+        assertThat(coreEvents(leader, CoreEvent.ChangeDone.class)).isEmpty();
     }
 
     @Test
@@ -169,7 +169,7 @@ class Section4_3_JointConsensusTest {
         acknowledge(leader, 5, leader.core().lastIndex());
 
         assertThat(leader.core().commitIndex()).isEqualTo(leader.core().lastIndex());
-        assertThat(notices(leader, Notice.ChangeDone.class))
+        assertThat(coreEvents(leader, CoreEvent.ChangeDone.class))
                 .singleElement()
                 .satisfies(done ->
                         assertThat(done.membership()).isEqualTo(leader.core().membership()));

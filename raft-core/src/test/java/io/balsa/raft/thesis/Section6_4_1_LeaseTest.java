@@ -18,8 +18,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.Setup;
 import io.balsa.raft.internal.core.TestServer;
 import io.balsa.raft.internal.core.message.Heartbeat;
@@ -53,14 +53,14 @@ class Section6_4_1_LeaseTest {
     }
 
     /** Submits a read and returns the resulting notices. There are none if the read waits for a heartbeat round. */
-    private static List<Notice> read(TestServer leader) {
-        leader.takeNotices();
+    private static List<CoreEvent> read(TestServer leader) {
+        leader.takeCoreEvents();
         leader.handle(new Input.ReadRequested(5, /* lease= */ true));
-        return leader.takeNotices();
+        return leader.takeCoreEvents();
     }
 
     private static boolean readsAtOnce(TestServer leader) {
-        return read(leader).stream().anyMatch(Notice.LeaseReady.class::isInstance);
+        return read(leader).stream().anyMatch(CoreEvent.LeaseReady.class::isInstance);
     }
 
     // --- the leader ---
@@ -73,7 +73,7 @@ class Section6_4_1_LeaseTest {
         replyToHeartbeat(leader, 2, lastRound(leader), /* storeId= */ 0);
 
         assertThat(read(leader))
-                .containsExactly(new Notice.LeaseReady(5, leader.core().commitIndex(), sent + LEASE));
+                .containsExactly(new CoreEvent.LeaseReady(5, leader.core().commitIndex(), sent + LEASE));
         assertThat(leader.takeSent(Heartbeat.class)).isEmpty();
     }
 

@@ -11,8 +11,8 @@ import static io.balsa.raft.internal.core.Setup.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.Setup;
 import io.balsa.raft.internal.core.TestServer;
 import io.balsa.raft.internal.core.message.Heartbeat;
@@ -41,9 +41,10 @@ class Section6_4_ReadsTest {
         leader.receive(new HeartbeatReply(leader.core().currentTerm(), follower, leader.self(), round));
     }
 
-    private static List<Notice> results(TestServer server) {
-        return server.takeNotices().stream()
-                .filter(notice -> notice instanceof Notice.ReadReady || notice instanceof Notice.ReadFailed)
+    private static List<CoreEvent> results(TestServer server) {
+        return server.takeCoreEvents().stream()
+                .filter(coreEvent ->
+                        coreEvent instanceof CoreEvent.ReadReady || coreEvent instanceof CoreEvent.ReadFailed)
                 .toList();
     }
 
@@ -62,11 +63,11 @@ class Section6_4_ReadsTest {
         read(leader, 8);
         long round = lastRound(leader);
         confirm(leader, TWO, round);
-        List<Notice> withOneReply = results(leader);
+        List<CoreEvent> withOneReply = results(leader);
         confirm(leader, THREE, round);
 
         assertThat(withOneReply).isEmpty();
-        assertThat(results(leader)).containsExactly(new Notice.ReadReady(8, 1));
+        assertThat(results(leader)).containsExactly(new CoreEvent.ReadReady(8, 1));
     }
 
     @Test
@@ -93,7 +94,7 @@ class Section6_4_ReadsTest {
         read(leader, 9);
         confirm(leader, TWO, first);
 
-        assertThat(results(leader)).containsExactly(new Notice.ReadReady(8, 1));
+        assertThat(results(leader)).containsExactly(new CoreEvent.ReadReady(8, 1));
     }
 
     @Test
@@ -119,7 +120,7 @@ class Section6_4_ReadsTest {
 
         confirm(leader, TWO, lastRound(leader));
 
-        assertThat(results(leader)).containsExactly(new Notice.ReadReady(8, 1));
+        assertThat(results(leader)).containsExactly(new CoreEvent.ReadReady(8, 1));
     }
 
     @Test
@@ -146,7 +147,7 @@ class Section6_4_ReadsTest {
         read(leader, 8);
         confirm(leader, TWO, lastRound(leader));
 
-        assertThat(results(leader)).containsExactly(new Notice.ReadReady(8, 2));
+        assertThat(results(leader)).containsExactly(new CoreEvent.ReadReady(8, 2));
     }
 
     @Test
@@ -169,13 +170,13 @@ class Section6_4_ReadsTest {
         TestServer leader = Setup.cluster(3).log(1, 1).newlyElected(1);
         read(leader, 8);
         confirm(leader, TWO, 99);
-        List<Notice> before = results(leader);
+        List<CoreEvent> before = results(leader);
 
         acknowledge(leader, 2, 3);
         confirm(leader, TWO, lastRound(leader));
 
         assertThat(before).isEmpty();
-        assertThat(results(leader)).containsExactly(new Notice.ReadReady(8, 3));
+        assertThat(results(leader)).containsExactly(new CoreEvent.ReadReady(8, 3));
     }
 
     @Test
@@ -186,7 +187,7 @@ class Section6_4_ReadsTest {
 
         leader.receive(new Heartbeat(9, TWO, ONE, 0, 1));
 
-        assertThat(results(leader)).containsExactly(new Notice.ReadFailed(8, Notice.Refusal.NOT_LEADER));
+        assertThat(results(leader)).containsExactly(new CoreEvent.ReadFailed(8, CoreEvent.Refusal.NOT_LEADER));
     }
 
     @Test
@@ -197,7 +198,7 @@ class Section6_4_ReadsTest {
 
         leader.advanceTime(2 * Setup.ELECTION_TIMEOUT);
 
-        assertThat(results(leader)).containsExactly(new Notice.ReadFailed(8, Notice.Refusal.NOT_LEADER));
+        assertThat(results(leader)).containsExactly(new CoreEvent.ReadFailed(8, CoreEvent.Refusal.NOT_LEADER));
     }
 
     @Test
@@ -210,7 +211,7 @@ class Section6_4_ReadsTest {
 
         read(server, 8);
 
-        assertThat(results(server)).containsExactly(new Notice.ReadReady(8, 1));
+        assertThat(results(server)).containsExactly(new CoreEvent.ReadReady(8, 1));
     }
 
     @Test
@@ -220,7 +221,7 @@ class Section6_4_ReadsTest {
 
         read(server, 8);
 
-        assertThat(results(server)).containsExactly(new Notice.ReadFailed(8, Notice.Refusal.NOT_LEADER));
+        assertThat(results(server)).containsExactly(new CoreEvent.ReadFailed(8, CoreEvent.Refusal.NOT_LEADER));
     }
 
     @Test
@@ -233,7 +234,7 @@ class Section6_4_ReadsTest {
         follower.receive(new ReadReply(1, ONE, TWO, request.id(), 2));
 
         assertThat(request.to()).isEqualTo(ONE);
-        assertThat(results(follower)).containsExactly(new Notice.ReadReady(8, 2));
+        assertThat(results(follower)).containsExactly(new CoreEvent.ReadReady(8, 2));
     }
 
     @Test
@@ -334,7 +335,7 @@ class Section6_4_ReadsTest {
             follower.receive(new Heartbeat(1, ONE, TWO, 0, i));
         }
 
-        assertThat(results(follower)).containsExactly(new Notice.ReadFailed(8, Notice.Refusal.TIMED_OUT));
+        assertThat(results(follower)).containsExactly(new CoreEvent.ReadFailed(8, CoreEvent.Refusal.TIMED_OUT));
     }
 
     @Test
@@ -345,7 +346,7 @@ class Section6_4_ReadsTest {
 
         follower.receive(new Heartbeat(2, THREE, TWO, 0, 1));
 
-        assertThat(results(follower)).containsExactly(new Notice.ReadFailed(8, Notice.Refusal.NOT_LEADER));
+        assertThat(results(follower)).containsExactly(new CoreEvent.ReadFailed(8, CoreEvent.Refusal.NOT_LEADER));
     }
 
     @Test

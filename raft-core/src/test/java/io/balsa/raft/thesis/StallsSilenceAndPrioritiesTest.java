@@ -9,9 +9,9 @@ import static io.balsa.raft.internal.core.Setup.propose;
 import static io.balsa.raft.internal.core.Setup.run;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.coreEvents;
 import static io.balsa.raft.thesis.Actions.id;
 import static io.balsa.raft.thesis.Actions.member;
-import static io.balsa.raft.thesis.Actions.notices;
 import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
 import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,8 +19,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.Setup;
 import io.balsa.raft.internal.core.TestServer;
 import io.balsa.raft.internal.core.message.Heartbeat;
@@ -131,8 +131,8 @@ class StallsSilenceAndPrioritiesTest {
 
     // --- silent peers ---
 
-    private static List<Notice.PeerSilence> silence(TestServer leader) {
-        return notices(leader, Notice.PeerSilence.class);
+    private static List<CoreEvent.PeerSilence> silence(TestServer leader) {
+        return coreEvents(leader, CoreEvent.PeerSilence.class);
     }
 
     /** Advances the clock while server 2 replies, so that the leader keeps its quorum. */
@@ -154,7 +154,7 @@ class StallsSilenceAndPrioritiesTest {
         advanceWithQuorum(leader, 2 * SILENCE);
         assertThat(silence(leader))
                 .singleElement()
-                .isEqualTo(new Notice.PeerSilence(THREE, /* silent= */ true, SILENCE));
+                .isEqualTo(new CoreEvent.PeerSilence(THREE, /* silent= */ true, SILENCE));
         replyToHeartbeat(leader, 3, /* round= */ 1, /* storeId= */ 0);
         advanceWithQuorum(leader, SILENCE / 2);
 
@@ -170,7 +170,7 @@ class StallsSilenceAndPrioritiesTest {
         TestServer leader = Setup.cluster(3).silence(HEARTBEAT * 2).leader(1);
         change(leader, begin().remove(id(3)));
         syncAndAcknowledge(leader, 2);
-        leader.takeNotices();
+        leader.takeCoreEvents();
 
         advanceWithQuorum(leader, 2 * ELECTION_TIMEOUT);
 

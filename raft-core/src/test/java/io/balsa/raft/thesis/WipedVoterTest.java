@@ -10,12 +10,12 @@ import static io.balsa.raft.internal.core.Setup.run;
 import static io.balsa.raft.internal.core.Setup.storeOf;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.coreEvents;
 import static io.balsa.raft.thesis.Actions.id;
 import static io.balsa.raft.thesis.Actions.learners;
 import static io.balsa.raft.thesis.Actions.member;
 import static io.balsa.raft.thesis.Actions.membershipEntry;
 import static io.balsa.raft.thesis.Actions.nextRound;
-import static io.balsa.raft.thesis.Actions.notices;
 import static io.balsa.raft.thesis.Actions.refusal;
 import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
 import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
@@ -27,8 +27,8 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.Setup;
 import io.balsa.raft.internal.core.TestServer;
 import io.balsa.raft.internal.core.message.AppendEntries;
@@ -130,10 +130,10 @@ class WipedVoterTest {
         long round = leader.takeSent(Heartbeat.class).get(0).round();
 
         replyToHeartbeat(leader, 3, round, NEW_STORE);
-        assertThat(notices(leader, Notice.ReadReady.class)).isEmpty();
+        assertThat(coreEvents(leader, CoreEvent.ReadReady.class)).isEmpty();
         replyToHeartbeat(leader, 2, round, storeOf(2));
 
-        assertThat(notices(leader, Notice.ReadReady.class)).hasSize(1);
+        assertThat(coreEvents(leader, CoreEvent.ReadReady.class)).hasSize(1);
     }
 
     @Test
@@ -280,11 +280,11 @@ class WipedVoterTest {
     @DisplayName("is reported, and is demoted at the next heartbeat")
     void losesItsVote() {
         TestServer leader = leader();
-        leader.takeNotices();
+        leader.takeCoreEvents();
 
         replyWithStore(leader, 3, NEW_STORE);
-        assertThat(notices(leader, Notice.StoreLost.class))
-                .containsExactly(new Notice.StoreLost(THREE, storeOf(3), NEW_STORE));
+        assertThat(coreEvents(leader, CoreEvent.StoreLost.class))
+                .containsExactly(new CoreEvent.StoreLost(THREE, storeOf(3), NEW_STORE));
         advanceOneHeartbeat(leader);
 
         assertThat(voters(leader)).containsExactly(1L, 2L);

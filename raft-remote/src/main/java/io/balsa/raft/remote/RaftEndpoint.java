@@ -6,7 +6,7 @@ import com.sun.net.httpserver.HttpHandler;
 import io.balsa.raft.ClientAddresses;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.access.Profile;
 import io.balsa.raft.remote.admin.AddressBook;
 import io.balsa.raft.remote.admin.AdminApi;
@@ -100,7 +100,7 @@ public final class RaftEndpoint implements AutoCloseable {
     public static Builder builder(RaftNode node) {
         return new Builder(
                 Groups.of(Objects.requireNonNull(node, "node")),
-                NodeDoor.of(node).profile());
+                NodeAccess.of(node).profile());
     }
 
     /** A builder for an endpoint that serves all groups of this host, including those created later. */

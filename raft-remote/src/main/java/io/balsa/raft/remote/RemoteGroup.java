@@ -13,7 +13,7 @@ import io.balsa.raft.SessionExpiredException;
 import io.balsa.raft.SessionRetry;
 import io.balsa.raft.internal.shared.access.Completion;
 import io.balsa.raft.internal.shared.support.ContextLoader;
-import io.balsa.raft.internal.shared.support.WrappedCalls;
+import io.balsa.raft.internal.shared.support.CurrentCaller;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.protocol.Item;
@@ -183,7 +183,7 @@ public final class RemoteGroup extends ContextLoader.Owner implements ServiceCha
 
         @Override
         public CompletableFuture<byte[]> propose(byte[] request) {
-            WrappedCalls.onSessionRequest(client.sessionQueues());
+            CurrentCaller.onSessionRequest(client.sessionQueues());
             return deliver(core.send(Item.session(id, request.clone()), completion.forCaller()));
         }
     }

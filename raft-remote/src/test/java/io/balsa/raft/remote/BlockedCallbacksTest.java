@@ -6,8 +6,8 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.fixtures.Ports;
-import io.balsa.raft.internal.shared.access.NodeDoor;
-import io.balsa.raft.internal.shared.support.WrappedCalls;
+import io.balsa.raft.internal.shared.access.NodeAccess;
+import io.balsa.raft.internal.shared.support.CurrentCaller;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.ServiceChannel;
 import java.lang.reflect.Proxy;
@@ -78,7 +78,7 @@ class BlockedCallbacksTest {
         for (RaftNode node : nodes) {
             Awaitility.await()
                     .ignoreExceptions()
-                    .until(() -> NodeDoor.of(node).propose(new byte[8]).get().index() > 0);
+                    .until(() -> NodeAccess.of(node).propose(new byte[8]).get().index() > 0);
         }
 
         assertThat(ofApplication).isNotDone();
@@ -112,9 +112,9 @@ class BlockedCallbacksTest {
         var fillsQuota = group.read(ReadPolicy.LOCAL, Long.MAX_VALUE, TOTAL);
 
         ServiceChannel channel = wrap(ServiceChannel.class, group);
-        WrappedCalls.direct(() -> channel.propose(new byte[8])).get();
-        WrappedCalls.direct(() -> channel.read(ReadPolicy.LINEARIZABLE, TOTAL)).get();
-        assertThat(NodeDoor.of(wrapper).query(ReadPolicy.LOCAL, TOTAL).get()).isNotEmpty();
+        CurrentCaller.direct(() -> channel.propose(new byte[8])).get();
+        CurrentCaller.direct(() -> channel.read(ReadPolicy.LINEARIZABLE, TOTAL)).get();
+        assertThat(NodeAccess.of(wrapper).query(ReadPolicy.LOCAL, TOTAL).get()).isNotEmpty();
 
         assertThat(fillsQuota).isNotDone();
         assertThat(group.read(ReadPolicy.LOCAL, TOTAL)).isNotDone();

@@ -10,7 +10,7 @@ import io.balsa.raft.QueryHandler;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.fixtures.nodes.Nodes;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.access.PollingOnlyException;
 import io.balsa.raft.internal.shared.access.WatchDigest;
 import io.balsa.raft.remote.admin.json.StatusJson;
@@ -118,7 +118,7 @@ class WrappedNodeTest {
 
     @Test
     void aWrapperThatChangesQueriesIsPolledThoughBothAnswersAreEqual() {
-        NodeDoor tenant = NodeDoor.of(wrapper(key -> "tenant/" + key, answer -> answer));
+        NodeAccess tenant = NodeAccess.of(wrapper(key -> "tenant/" + key, answer -> answer));
 
         var watch = tenant.awaitDigestChange(Optional.empty(), bytes("b"), WatchDigest.of(bytes("")), LONG);
 
@@ -127,7 +127,7 @@ class WrappedNodeTest {
 
     @Test
     void aCancelledWatchLeavesTheNode() {
-        NodeDoor watches = NodeDoor.of(wrapper(key -> key, answer -> answer));
+        NodeAccess watches = NodeAccess.of(wrapper(key -> key, answer -> answer));
         var watch = watches.awaitDigestChange(Optional.empty(), bytes("a"), WatchDigest.of(bytes("1")), LONG);
         awaitWatches(1);
 
@@ -152,11 +152,11 @@ class WrappedNodeTest {
             throw new UnsupportedOperationException();
         });
 
-        assertThat(NodeDoor.of(stub).holdsWatches()).isFalse();
+        assertThat(NodeAccess.of(stub).holdsWatches()).isFalse();
         assertThat(StatusJson.applyFacts(stub)).isEmpty();
-        assertThat(NodeDoor.of(stub).profile()).isEmpty();
-        assertThat(NodeDoor.of(stub).onlyAwaitsLeader(1)).isFalse();
-        assertThat(NodeDoor.of(stub).awaitDigestChange(Optional.empty(), bytes("a"), WatchDigest.of(bytes("")), LONG))
+        assertThat(NodeAccess.of(stub).profile()).isEmpty();
+        assertThat(NodeAccess.of(stub).onlyAwaitsLeader(1)).isFalse();
+        assertThat(NodeAccess.of(stub).awaitDigestChange(Optional.empty(), bytes("a"), WatchDigest.of(bytes("")), LONG))
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()
                 .withCauseInstanceOf(PollingOnlyException.class);
@@ -165,12 +165,14 @@ class WrappedNodeTest {
     @Test
     void theReportsComeFromTheNodeBehindNestedWrappers() {
         RaftNode inner = wrapper(key -> key, answer -> answer);
-        NodeDoor door = NodeDoor.of(proxy((self, method, arguments) -> method.invoke(inner, arguments)));
+        NodeAccess access = NodeAccess.of(proxy((self, method, arguments) -> method.invoke(inner, arguments)));
 
-        assertThat(door.holdsWatches()).isTrue();
-        assertThat(door.profile()).isPresent().isEqualTo(NodeDoor.of(node).profile());
-        assertThat(door.stateMeter()).isPresent().isEqualTo(NodeDoor.of(node).stateMeter());
-        assertThat(door.diagnosis()).isPresent();
+        assertThat(access.holdsWatches()).isTrue();
+        assertThat(access.profile()).isPresent().isEqualTo(NodeAccess.of(node).profile());
+        assertThat(access.stateMeter())
+                .isPresent()
+                .isEqualTo(NodeAccess.of(node).stateMeter());
+        assertThat(access.diagnosis()).isPresent();
     }
 
     @Test
@@ -185,9 +187,9 @@ class WrappedNodeTest {
 
         assertThat(text(watch.get())).isEqualTo("2");
         assertThat(calls).contains("sessions", "query");
-        assertThat(NodeDoor.of(forwarding).profile())
+        assertThat(NodeAccess.of(forwarding).profile())
                 .isPresent()
-                .isEqualTo(NodeDoor.of(node).profile());
+                .isEqualTo(NodeAccess.of(node).profile());
     }
 
     /** Forwards every method, counts the reads, and changes the encoded queries and their answers. */

@@ -12,9 +12,9 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.internal.node.NodeRuntime;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.agent.Probe;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import io.balsa.raft.testkit.draws.Draws;
@@ -173,7 +173,9 @@ class PowerCutTest {
                     new EventEmitter(NodeId.of(id)),
                     NodeParts.Options.DEFAULT);
             return new NodeRuntime(
-                    parts, new Seams(() -> nowNanos, random.split(), agents, Probe.NONE), SupportedLevels.DEFAULT);
+                    parts,
+                    new NodeEnvironment(() -> nowNanos, random.split(), agents, Probe.NONE),
+                    SupportedLevels.DEFAULT);
         }
 
         private void maybePropose() {

@@ -14,8 +14,8 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.internal.host.HostParts;
 import io.balsa.raft.internal.host.HostRuntime;
 import io.balsa.raft.internal.runtime.agent.Agent;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.Probe;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.storage.file.SharedFileStorage;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ final class HostTrio {
 
     private RaftHost start(NodeId id, MemoryTransport transport, Supplier<StateMachine> machines) {
         RaftConfig config = RaftConfig.defaults();
-        HostParts.Replicas replicas = (group, initial, storage, groupTransport, seams) -> HostedReplicas.build(
+        HostParts.Replicas replicas = (group, initial, storage, groupTransport, environment) -> HostedReplicas.build(
                 RaftNode.builder()
                         .cluster(NodeIdentity.groupName(CLUSTER, group))
                         .id(id.value())
@@ -89,7 +89,7 @@ final class HostTrio {
                         .transport(groupTransport)
                         .config(config),
                 initial,
-                counting(seams));
+                counting(environment));
         RaftHost host = new HostRuntime(
                 new HostParts(
                         CLUSTER,
@@ -100,18 +100,18 @@ final class HostTrio {
                         replicas,
                         group -> {},
                         LIMITS),
-                new Seams(thread, new SplittableRandom(id.value()), thread, Probe.NONE));
+                new NodeEnvironment(thread, new SplittableRandom(id.value()), thread, Probe.NONE));
         host.start();
         return host;
     }
 
-    private Seams counting(Seams seams) {
-        return new Seams(
-                seams.clock(),
-                seams.random(),
-                (agent, onFailure) -> seams.scheduler().start(new Counted(agent), onFailure),
-                seams.probe(),
-                seams.hosting());
+    private NodeEnvironment counting(NodeEnvironment environment) {
+        return new NodeEnvironment(
+                environment.clock(),
+                environment.random(),
+                (agent, onFailure) -> environment.scheduler().start(new Counted(agent), onFailure),
+                environment.probe(),
+                environment.hosting());
     }
 
     /** Commits one command in every group, all at once. */

@@ -2,7 +2,7 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.support.ContextLoader;
 import io.balsa.raft.typed.ServiceChannel;
 import java.time.Duration;
@@ -504,7 +504,7 @@ public final class Coordinator implements AutoCloseable {
          */
         public Coordinator build(RaftNode node) {
             Objects.requireNonNull(node, "node");
-            return build(new LocalChannel(NodeDoor.of(node)));
+            return build(new LocalChannel(NodeAccess.of(node)));
         }
 
         /**

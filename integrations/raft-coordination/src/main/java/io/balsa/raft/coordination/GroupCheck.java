@@ -1,7 +1,7 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.typed.ServiceChannel;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -80,7 +80,7 @@ final class GroupCheck {
         try {
             return channel.read(ReadPolicy.LOCAL, PROBE.encode());
         } catch (UnsupportedOperationException e) {
-            return CompletableFuture.failedFuture(new UnsupportedOperationException(NodeDoor.NO_QUERY_HANDLER, e));
+            return CompletableFuture.failedFuture(new UnsupportedOperationException(NodeAccess.NO_QUERY_HANDLER, e));
         }
     }
 
@@ -102,9 +102,9 @@ final class GroupCheck {
         } else if (isRejection(failure, "FORBIDDEN")) {
             return null; // a client may have only the right to write
         } else if (failure instanceof UnsupportedOperationException
-                && String.valueOf(failure.getMessage()).startsWith(NodeDoor.NO_QUERY_HANDLER)) {
+                && String.valueOf(failure.getMessage()).startsWith(NodeAccess.NO_QUERY_HANDLER)) {
             return null; // see probe
-        } else if (String.valueOf(failure.getMessage()).endsWith(NodeDoor.NO_QUERY_HANDLER)) {
+        } else if (String.valueOf(failure.getMessage()).endsWith(NodeAccess.NO_QUERY_HANDLER)) {
             return null; // a remote wrapper needs log time for leases, but need not forward queries
         }
         boolean isUnknownQuery = failure instanceof UnsupportedOperationException

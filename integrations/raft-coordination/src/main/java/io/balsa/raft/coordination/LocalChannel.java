@@ -2,14 +2,14 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.typed.ServiceChannel;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The channel to a node in this process. */
-record LocalChannel(NodeDoor node) implements ServiceChannel {
+record LocalChannel(NodeAccess node) implements ServiceChannel {
 
     @Override
     public Optional<ServiceChannel> direct() {

@@ -2,7 +2,7 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.internal.shared.support.WrappedCalls;
+import io.balsa.raft.internal.shared.support.CurrentCaller;
 import io.balsa.raft.typed.ServiceChannel;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -20,21 +20,21 @@ record WrappedChannel(ServiceChannel channel) implements ServiceChannel {
 
     @Override
     public CompletableFuture<Applied> propose(byte[] command) {
-        return WrappedCalls.direct(() -> channel.propose(command));
+        return CurrentCaller.direct(() -> channel.propose(command));
     }
 
     @Override
     public CompletableFuture<Applied> proposeRenewal(byte[] command) {
-        return WrappedCalls.direct(() -> channel.proposeRenewal(command));
+        return CurrentCaller.direct(() -> channel.proposeRenewal(command));
     }
 
     @Override
     public CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query) {
-        return WrappedCalls.direct(() -> channel.read(policy, query));
+        return CurrentCaller.direct(() -> channel.read(policy, query));
     }
 
     @Override
     public CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
-        return WrappedCalls.direct(() -> channel.awaitChange(query, known, maxWait));
+        return CurrentCaller.direct(() -> channel.awaitChange(query, known, maxWait));
     }
 }

@@ -10,7 +10,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.fixtures.nodes.Nodes;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.remote.http.AccessControl;
@@ -133,7 +133,7 @@ class GroupCheckTest {
 
     @Test
     void theRefusalOfQueriesKeepsItsReleasedText() {
-        assertThat(NodeDoor.NO_QUERY_HANDLER).isEqualTo("the state machine does not implement QueryHandler");
+        assertThat(NodeAccess.NO_QUERY_HANDLER).isEqualTo("the state machine does not implement QueryHandler");
     }
 
     @Test

@@ -9,7 +9,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.fixtures.nodes.Nodes;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.transport.http.HttpTransport;
@@ -103,8 +103,8 @@ class LeaseUnderOverloadTest {
         }
         RaftNode leader = nodes.leader();
         RaftNode follower = nodes.get(leader.identity().node().value() % 3 + 1);
-        connect(Place.IN_LEADER, new LocalChannel(NodeDoor.of(leader)));
-        connect(Place.IN_FOLLOWER, new LocalChannel(NodeDoor.of(follower)));
+        connect(Place.IN_LEADER, new LocalChannel(NodeAccess.of(leader)));
+        connect(Place.IN_FOLLOWER, new LocalChannel(NodeAccess.of(follower)));
         connect(Place.REMOTE_AT_LEADER, remoteChannelTo(leader));
         connect(Place.REMOTE_AT_FOLLOWER, remoteChannelTo(follower));
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.internal.shared.support.WrappedCalls;
+import io.balsa.raft.internal.shared.support.CurrentCaller;
 import io.balsa.raft.typed.FollowUp;
 import io.balsa.raft.typed.ServiceChannel;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ class WrappedChannelTest {
 
         @Override
         public CompletableFuture<Applied> propose(byte[] command) {
-            directCalls.add(WrappedCalls.isDirect());
+            directCalls.add(CurrentCaller.isDirect());
             return new CompletableFuture<>();
         }
 
@@ -44,6 +44,6 @@ class WrappedChannelTest {
 
         assertThat(proxy.directCalls).containsExactly(true);
         assertThat(followUp.answer()).isCompletedWithValue(Optional.empty());
-        assertThat(WrappedCalls.isDirect()).isFalse();
+        assertThat(CurrentCaller.isDirect()).isFalse();
     }
 }

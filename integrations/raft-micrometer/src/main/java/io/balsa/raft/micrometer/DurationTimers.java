@@ -3,7 +3,7 @@ package io.balsa.raft.micrometer;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.internal.shared.access.Durations;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.access.Profile;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -31,7 +31,7 @@ final class DurationTimers implements Durations.Listener {
     record Origin(String prefix, Optional<Durations> durations) {
 
         static Origin of(RaftNode node) {
-            return new Origin("raft_", NodeDoor.of(node).profile().map(Profile::durations));
+            return new Origin("raft_", NodeAccess.of(node).profile().map(Profile::durations));
         }
 
         static Origin of(RaftHost host) {

@@ -8,7 +8,7 @@ import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.metrics.MetricVisitor;
 import io.balsa.raft.metrics.RaftMetrics;
 import java.util.HashMap;
@@ -45,7 +45,7 @@ final class Sample implements MetricVisitor {
         state("raft_commit_index", "Highest index known to be committed", status.commitIndex());
         state("raft_quarantined", "1 if this node's state machine has diverged", isQuarantined(node) ? 1 : 0);
         counter("raft_thrown_entries_total", "Entries at which the state machine threw", Map.of(), (double)
-                NodeDoor.of(node).thrownCount());
+                NodeAccess.of(node).thrownCount());
         problems("raft_problem", "1 if this node has this problem", node.health());
     }
 
@@ -84,16 +84,17 @@ final class Sample implements MetricVisitor {
             try {
                 RaftNode node = host.group(group);
                 visitStateMachine(node, totals);
-                NodeDoor.of(node).tables().forEach(table -> table.accept(totals));
+                NodeAccess.of(node).tables().forEach(table -> table.accept(totals));
                 quarantined += isQuarantined(node) ? 1 : 0;
                 joining += isJoining(node) ? 1 : 0;
-                thrown += NodeDoor.of(node).thrownCount();
-                RaftMetrics.Queues queues = NodeDoor.of(node).queues();
+                thrown += NodeAccess.of(node).thrownCount();
+                RaftMetrics.Queues queues = NodeAccess.of(node).queues();
                 lagNanos = Math.max(lagNanos, queues.applyLag().toNanos());
                 delayNanos = Math.max(delayNanos, queues.queueDelay().toNanos());
                 writeNanos = Math.max(writeNanos, queues.oldestWrite().toNanos());
-                differingIndex =
-                        differingIndex > 0 ? differingIndex : NodeDoor.of(node).firstDifferingIndex();
+                differingIndex = differingIndex > 0
+                        ? differingIndex
+                        : NodeAccess.of(node).firstDifferingIndex();
             } catch (GroupException | NodeStoppedException _) {
                 // The group is not open, so it has no state.
             }
@@ -132,7 +133,7 @@ final class Sample implements MetricVisitor {
     }
 
     private static void visitStateMachine(RaftNode node, MetricVisitor visitor) {
-        NodeDoor.of(node).stateMeter().ifPresent(meter -> meter.accept(visitor));
+        NodeAccess.of(node).stateMeter().ifPresent(meter -> meter.accept(visitor));
     }
 
     private void problems(String name, String help, RaftHealth health) {

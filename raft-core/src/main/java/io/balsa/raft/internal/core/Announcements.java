@@ -6,7 +6,7 @@ import io.balsa.raft.cluster.RaftRole;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Emits a notice whenever the role, term, leader or membership changes. */
+/** Emits a core event whenever the role, term, leader or membership changes. */
 final class Announcements {
 
     private final RaftCore core;
@@ -31,11 +31,11 @@ final class Announcements {
             lastRole = core.role();
             lastTerm = core.currentTerm();
             lastLeader = leader;
-            outbox.emit(new Notice.RoleChanged(lastRole, lastTerm, core.leader()));
+            outbox.emit(new CoreEvent.RoleChanged(lastRole, lastTerm, core.leader()));
         }
         if (lastMembership != core.membership()) {
             lastMembership = core.membership();
-            outbox.emit(new Notice.MembershipChanged(lastMembership, core.membershipIndex()));
+            outbox.emit(new CoreEvent.MembershipChanged(lastMembership, core.membershipIndex()));
         }
     }
 }

@@ -18,8 +18,8 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
     Campaigner(RaftCore core) {
         super(core);
         ballot = new Ballot(core.needsEveryVoter());
-        core.candidacy().onCampaign();
-        deadlineNanos = core.candidacy().drawDeadline();
+        core.electionTimer().onCampaign();
+        deadlineNanos = core.electionTimer().drawDeadline();
     }
 
     /** Sends this role's vote request to another voter. */
@@ -64,7 +64,7 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
         ballot.count(voter, /* granted= */ false);
     }
 
-    /** Whether this election {@linkplain Candidacy#needsEveryVoter needs every voter}. */
+    /** Whether this election {@linkplain ElectionTimer#needsEveryVoter needs every voter}. */
     boolean isUnanimous() {
         return ballot.isUnanimous();
     }
@@ -72,12 +72,12 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
     void count(NodeId voter, boolean granted) {
         ballot.count(voter, granted);
         if (isUnanimous()) {
-            core.candidacy().onReply(voter);
+            core.electionTimer().onReply(voter);
         }
         if (ballot.isWon(log.membership())) {
             onWon();
         } else if (ballot.isLost(log.membership())) {
-            core.candidacy().onFailed(List.of());
+            core.electionTimer().onFailed(List.of());
             onLost();
         }
     }
@@ -99,12 +99,12 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
     @Override
     void onTimePassed() {
         if (core.nowNanos() - deadlineNanos >= 0) {
-            core.candidacy().onFailed(ballot.missing(log.membership(), core.self()));
+            core.electionTimer().onFailed(ballot.missing(log.membership(), core.self()));
             if (extendsElection()) {
                 resetDeadline();
                 requestVotes();
-            } else if (core.candidacy().mayCampaign()) {
-                core.candidacy().campaign();
+            } else if (core.electionTimer().mayCampaign()) {
+                core.electionTimer().campaign();
             } else {
                 core.becomeFollower(null);
             }
@@ -121,7 +121,7 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
     }
 
     void resetDeadline() {
-        deadlineNanos = core.candidacy().drawDeadline();
+        deadlineNanos = core.electionTimer().drawDeadline();
     }
 
     /** "If AppendEntries RPC received from new leader: convert to follower" (figure 3.1). */

@@ -33,7 +33,7 @@ final class Candidate extends Campaigner {
     @Override
     void begin() {
         super.begin();
-        core.candidacy().takeDeadLeader().ifPresent(this::countAsRefusal);
+        core.electionTimer().takeDeadLeader().ifPresent(this::countAsRefusal);
     }
 
     @Override
@@ -84,8 +84,8 @@ final class Candidate extends Campaigner {
                 expireDeadline();
             }
         }
-        if (core.candidacy().provesVoterRemoval(reply.removedAt())) {
-            core.candidacy().onRemoved();
+        if (core.electionTimer().provesVoterRemoval(reply.removedAt())) {
+            core.electionTimer().onRemoved();
         } else if (core.seats().counts(reply)) {
             if (reply.granted() && isUnanimous()) {
                 voterStores.put(reply.from(), reply.storeId());
@@ -103,7 +103,7 @@ final class Candidate extends Campaigner {
     void onWon() {
         assert core.votedFor().equals(Optional.of(core.self())) : "a candidate has voted for itself";
 
-        core.candidacy().onElected();
+        core.electionTimer().onElected();
         core.become(new Leader(core, voterStores));
     }
 
@@ -112,7 +112,7 @@ final class Candidate extends Campaigner {
      */
     @Override
     void onLost() {
-        core.become(new Follower(core, null, core.candidacy().deadlineAfterDefeat()));
+        core.become(new Follower(core, null, core.electionTimer().deadlineAfterDefeat()));
     }
 
     /**

@@ -98,8 +98,8 @@ final class Follower extends Role {
     void onTimePassed() {
         if (core.nowNanos() - electionDeadlineNanos < 0) {
             reads.onTimePassed(leader);
-        } else if (core.candidacy().mayCampaign()) {
-            core.candidacy().campaign();
+        } else if (core.electionTimer().mayCampaign()) {
+            core.electionTimer().campaign();
         } else {
             forgetLeader();
         }
@@ -108,8 +108,8 @@ final class Follower extends Role {
     /** The cluster may have no leader yet, so pre-vote early. If it has one, the other voters refuse the pre-vote. */
     @Override
     void onStarted() {
-        if (!core.candidacy().queueForTurn()) {
-            electionDeadlineNanos = core.candidacy().expedite(electionDeadlineNanos);
+        if (!core.electionTimer().queueForTurn()) {
+            electionDeadlineNanos = core.electionTimer().expedite(electionDeadlineNanos);
         }
     }
 
@@ -122,8 +122,8 @@ final class Follower extends Role {
     void onPeerGone(NodeId peer) {
         if (peer.equals(leader) && !leaderDead) {
             leaderDead = true;
-            core.candidacy().onLeaderDead(peer);
-            electionDeadlineNanos = core.candidacy().expedite(electionDeadlineNanos);
+            core.electionTimer().onLeaderDead(peer);
+            electionDeadlineNanos = core.electionTimer().expedite(electionDeadlineNanos);
         }
     }
 
@@ -131,7 +131,7 @@ final class Follower extends Role {
     private void forgetLeader() {
         setLeader(null);
         reads.failAll();
-        electionDeadlineNanos = core.candidacy().drawDeadline();
+        electionDeadlineNanos = core.electionTimer().drawDeadline();
     }
 
     /** AppendEntries RPC, receiver implementation (figure 3.1, section 3.5). */
@@ -193,9 +193,9 @@ final class Follower extends Role {
             setLeader(sender);
         }
         leaderDead = false;
-        core.candidacy().onLeaderContact();
+        core.electionTimer().onLeaderContact();
         lastHeardNanos = core.nowNanos();
-        electionDeadlineNanos = core.candidacy().drawDeadline();
+        electionDeadlineNanos = core.electionTimer().drawDeadline();
     }
 
     /**
@@ -277,7 +277,7 @@ final class Follower extends Role {
     }
 
     private void replyToRound(NodeId to, long heartbeatRound) {
-        long promiseNanos = core.candidacy().leasePromiseNanos();
+        long promiseNanos = core.electionTimer().leasePromiseNanos();
         core.send(
                 new HeartbeatReply(core.currentTerm(), core.self(), to, heartbeatRound, core.storeId(), promiseNanos));
     }
@@ -355,7 +355,7 @@ final class Follower extends Role {
     void onTimeoutNow(TimeoutNow request) {
         assert request.term() == core.currentTerm() : "the core drops or adopts any other term";
 
-        if (request.from().equals(leader) && core.candidacy().mayAcceptTransfer()) {
+        if (request.from().equals(leader) && core.electionTimer().mayAcceptTransfer()) {
             core.becomeCandidate(RequestVote.Cause.TRANSFER);
         }
     }
@@ -383,7 +383,7 @@ final class Follower extends Role {
 
     @Override
     void onVoteGranted() {
-        electionDeadlineNanos = core.candidacy().drawDeadline();
+        electionDeadlineNanos = core.electionTimer().drawDeadline();
     }
 
     @Override

@@ -50,8 +50,8 @@ final class ForwardedReads {
         boolean cannotCatchUp = core.disk().isFull() && reply.index() > core.lastIndex();
         core.emit(
                 cannotCatchUp
-                        ? new Notice.ReadFailed(answered.read, Notice.Refusal.NOT_LEADER)
-                        : new Notice.ReadReady(answered.read, reply.index()));
+                        ? new CoreEvent.ReadFailed(answered.read, CoreEvent.Refusal.NOT_LEADER)
+                        : new CoreEvent.ReadReady(answered.read, reply.index()));
     }
 
     void onTimePassed(@Nullable NodeId leader) {
@@ -62,7 +62,7 @@ final class ForwardedReads {
         waiting.values().removeIf(read -> {
             boolean expired = now - read.expiryNanos >= 0;
             if (expired) {
-                core.emit(new Notice.ReadFailed(read.read, Notice.Refusal.TIMED_OUT));
+                core.emit(new CoreEvent.ReadFailed(read.read, CoreEvent.Refusal.TIMED_OUT));
             }
             return expired;
         });
@@ -79,7 +79,7 @@ final class ForwardedReads {
     }
 
     void failAll() {
-        waiting.values().forEach(read -> core.emit(new Notice.ReadFailed(read.read, Notice.Refusal.NOT_LEADER)));
+        waiting.values().forEach(read -> core.emit(new CoreEvent.ReadFailed(read.read, CoreEvent.Refusal.NOT_LEADER)));
         waiting.clear();
     }
 

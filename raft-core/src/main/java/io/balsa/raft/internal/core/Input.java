@@ -2,7 +2,7 @@ package io.balsa.raft.internal.core;
 
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.internal.core.identity.Seats;
+import io.balsa.raft.internal.core.identity.VoterIdentities;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.SnapshotBytes;
 import io.balsa.raft.internal.core.message.TermStarts;
@@ -41,8 +41,8 @@ public sealed interface Input {
     }
 
     /**
-     * The application proposes these commands, in order. The reply is {@link Notice.Appended},
-     * {@link Notice.ProposalsRefused}, or both if only some commands fit.
+     * The application proposes these commands, in order. The reply is {@link CoreEvent.Appended},
+     * {@link CoreEvent.ProposalsRefused}, or both if only some commands fit.
      *
      * @param batch identifies the batch in the reply
      * @param kind {@link EntryKind#COMMAND} or {@link EntryKind#SESSION}, for all commands
@@ -56,10 +56,10 @@ public sealed interface Input {
     }
 
     /**
-     * The application requests a read index. The reply is {@link Notice.ReadReady} or {@link Notice.ReadFailed}.
+     * The application requests a read index. The reply is {@link CoreEvent.ReadReady} or {@link CoreEvent.ReadFailed}.
      *
      * @param read a unique id for the reply
-     * @param lease whether the leader may skip the quorum round and reply with {@link Notice.LeaseReady} (section
+     * @param lease whether the leader may skip the quorum round and reply with {@link CoreEvent.LeaseReady} (section
      *     6.4.1)
      */
     record ReadRequested(long read, boolean lease) implements Input {
@@ -134,8 +134,8 @@ public sealed interface Input {
     record SnapshotTaken(SnapshotInfo snapshot, long trailingEntries, long urgentIndex) implements Input {}
 
     /**
-     * An operator requests a membership change. The reply is {@link Notice.ChangeDone}, {@link Notice.ChangeRefused} or
-     * {@link Notice.ChangeUnknown}.
+     * An operator requests a membership change. The reply is {@link CoreEvent.ChangeDone}, {@link CoreEvent.ChangeRefused} or
+     * {@link CoreEvent.ChangeUnknown}.
      *
      * @param request a unique id for the reply
      * @param repeatable whether to accept steps that an earlier attempt has already begun or completed
@@ -149,8 +149,8 @@ public sealed interface Input {
     }
 
     /**
-     * An operator requests a leadership transfer. The reply is {@link Notice.TransferDone} or
-     * {@link Notice.ChangeRefused}.
+     * An operator requests a leadership transfer. The reply is {@link CoreEvent.TransferDone} or
+     * {@link CoreEvent.ChangeRefused}.
      *
      * @param request a unique id for the reply
      * @param target the next leader; if empty, the leader chooses
@@ -166,7 +166,7 @@ public sealed interface Input {
     record InitialStores(SortedMap<NodeId, Long> stores) implements Input {}
 
     /** A voter has confirmed this server's empty seat. */
-    record SeatConfirmed(Seats.Confirmation confirmation) implements Input {}
+    record SeatConfirmed(VoterIdentities.Confirmation confirmation) implements Input {}
 
     /**
      * Sets the entry that this server appends if it wins an election with an empty log. Ignored if the log has entries.

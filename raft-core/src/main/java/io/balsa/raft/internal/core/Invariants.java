@@ -48,7 +48,7 @@ final class Invariants {
             check(core.votedFor().equals(Optional.of(core.self())), "the leader did not vote for itself");
         }
         if (core.role() == RaftRole.LEADER || core.role() == RaftRole.CANDIDATE) {
-            check(!core.candidacy().isExpedited(), "a candidate or leader has an expedited campaign pending");
+            check(!core.electionTimer().isExpedited(), "a candidate or leader has an expedited campaign pending");
         }
         if (core.role() == RaftRole.CANDIDATE) {
             check(core.votedFor().equals(Optional.of(core.self())), "the candidate did not vote for itself");

@@ -31,7 +31,7 @@ final class Leader extends Role {
     private static final int HOSTED_HEARTBEAT_SLOTS = 2;
 
     private final Replicator replicator;
-    private final Commitment commitment;
+    private final CommitTracker commitTracker;
     private final CommitStall commitStall;
     private final ReadQueue reads;
     private final ProposalQuota quota;
@@ -60,7 +60,7 @@ final class Leader extends Role {
         self = Optional.of(core.self());
         electedNanos = core.nowNanos();
         replicator = new Replicator(core);
-        commitment = new Commitment(core);
+        commitTracker = new CommitTracker(core);
         reads = new ReadQueue(core);
         quota = new ProposalQuota(core.settings().maxUncommittedBytes());
         lease = new Lease(core.settings().options());
@@ -124,7 +124,7 @@ final class Leader extends Role {
     @Override
     void onTimePassed() {
         transfer.onTimePassed();
-        if (core.disk().isSlow(core.nowNanos()) && !core.candidacy().isOnlyVoter()) {
+        if (core.disk().isSlow(core.nowNanos()) && !core.electionTimer().isOnlyVoter()) {
             // This leader cannot persist entries, and its heartbeats would prevent a healthier server's election.
             core.becomeFollower(null);
         } else if (core.settings().checkQuorum() && core.nowNanos() - quorumDeadlineNanos() >= 0) {
@@ -132,10 +132,10 @@ final class Leader extends Role {
             // majority of its cluster" (section 6.2).
             core.becomeFollower(null);
         } else if (isBlockedByFullDisks()) {
-            core.candidacy().backOff();
+            core.electionTimer().backOff();
             core.becomeFollower(null);
         } else if (isBlockedByItsLinks()) {
-            core.candidacy().yieldToOthers();
+            core.electionTimer().yieldToOthers();
             core.becomeFollower(null);
         } else if (core.nowNanos() - heartbeatDeadlineNanos >= 0) {
             commitStall.onHeartbeat();
@@ -150,8 +150,8 @@ final class Leader extends Role {
      */
     private boolean isBlockedByFullDisks() {
         return core.disk().isFull()
-                && !commitment.hasCommittedInTerm()
-                && !core.candidacy().isOnlyVoter()
+                && !commitTracker.hasCommittedInTerm()
+                && !core.electionTimer().isOnlyVoter()
                 && core.nowNanos() - electedNanos
                         >= FULL_DISK_COMMIT_TIMEOUTS * core.settings().electionTimeoutNanos();
     }
@@ -272,7 +272,7 @@ final class Leader extends Role {
         if (transfer.pausesCommands()
                 || core.disk().isFull()
                 || (RaftLog.isCommand(input.kind()) && quorumLacksSpace())) {
-            core.emit(new Notice.ProposalsRefused(input.batch(), 0, transfer.proposalRefusal()));
+            core.emit(new CoreEvent.ProposalsRefused(input.batch(), 0, transfer.proposalRefusal()));
             return;
         }
         List<byte[]> commands = input.commands();
@@ -285,14 +285,14 @@ final class Leader extends Role {
             taken += count;
         }
         if (taken > 0) {
-            core.emit(new Notice.Appended(input.batch(), firstIndex, core.currentTerm(), taken));
+            core.emit(new CoreEvent.Appended(input.batch(), firstIndex, core.currentTerm(), taken));
             if (busyRounds != null) {
                 busyRounds.onAppend(log.lastIndex());
                 postponeRound(busyRounds);
             }
         }
         if (taken < commands.size()) {
-            core.emit(new Notice.ProposalsRefused(input.batch(), taken, Notice.Refusal.OVERLOADED));
+            core.emit(new CoreEvent.ProposalsRefused(input.batch(), taken, CoreEvent.Refusal.OVERLOADED));
         }
     }
 
@@ -432,7 +432,7 @@ final class Leader extends Role {
     @Override
     boolean awaitsSync() {
         return log.durableIndex() < log.lastIndex()
-                && commitment.storedOnQuorum(replicator, log.lastIndex())
+                && commitTracker.storedOnQuorum(replicator, log.lastIndex())
                         > Math.min(log.commitIndex(), log.durableIndex());
     }
 
@@ -445,7 +445,7 @@ final class Leader extends Role {
     }
 
     private void advanceCommit() {
-        while (core.currentRole() == this && !witnessRules.holdsCommits() && commitment.advance(replicator)) {
+        while (core.currentRole() == this && !witnessRules.holdsCommits() && commitTracker.advance(replicator)) {
             quota.freeUpTo(log.commitIndex());
             changer.onCommitted();
             if (log.membershipIndex() <= log.commitIndex() && log.membershipIndex() != committedMembershipIndex) {
@@ -532,7 +532,7 @@ final class Leader extends Role {
     void onReadRequested(Input.ReadRequested input) {
         OptionalLong untilNanos = input.lease() ? leaseUntilNanos() : OptionalLong.empty();
         if (untilNanos.isPresent()) {
-            core.emit(new Notice.LeaseReady(input.read(), log.commitIndex(), untilNanos.getAsLong()));
+            core.emit(new CoreEvent.LeaseReady(input.read(), log.commitIndex(), untilNanos.getAsLong()));
         } else {
             reads.add(core.self(), input.read());
         }
@@ -541,7 +541,7 @@ final class Leader extends Role {
     OptionalLong leaseUntilNanos() {
         long confirmed = leaseRound();
         if (core.settings().checkQuorum()
-                && commitment.hasCommittedInTerm()
+                && commitTracker.hasCommittedInTerm()
                 && lease.holds(confirmed, round, core.nowNanos())) {
             return OptionalLong.of(lease.untilNanos(confirmed));
         }
@@ -572,7 +572,7 @@ final class Leader extends Role {
     /** Starts one heartbeat round for all new reads, and sends all new entries to each follower together. */
     @Override
     void flush() {
-        if (commitment.hasCommittedInTerm() && reads.startRound(round + 1)) {
+        if (commitTracker.hasCommittedInTerm() && reads.startRound(round + 1)) {
             heartbeat();
         }
         if (reads.awaitsConfirmation()) {
@@ -594,7 +594,7 @@ final class Leader extends Role {
         assert read.index() <= log.commitIndex() : "a read index is a commit index";
 
         if (read.reader().equals(core.self())) {
-            core.emit(new Notice.ReadReady(read.id(), read.index()));
+            core.emit(new CoreEvent.ReadReady(read.id(), read.index()));
         } else {
             core.send(new ReadReply(core.currentTerm(), core.self(), read.reader(), read.id(), read.index()));
         }
@@ -711,7 +711,7 @@ final class Leader extends Role {
     }
 
     boolean hasCommittedInTerm() {
-        return commitment.hasCommittedInTerm();
+        return commitTracker.hasCommittedInTerm();
     }
 
     boolean hasCaughtUp(NodeId id) {

@@ -83,7 +83,7 @@ final class MembershipChanger {
             if (mayWait && isTransient(e.reason())) {
                 deferred.add(request);
             } else {
-                core.emit(new Notice.ChangeRefused(request.input.request(), e.reason(), e.explanation()));
+                core.emit(new CoreEvent.ChangeRefused(request.input.request(), e.reason(), e.explanation()));
             }
         }
     }
@@ -241,7 +241,7 @@ final class MembershipChanger {
                     .findFirst()
                     .orElse(waiting.getFirst());
             waiting.remove(oldest);
-            core.emit(new Notice.ChangeUnknown(oldest.input.request()));
+            core.emit(new CoreEvent.ChangeUnknown(oldest.input.request()));
         }
         waiting.add(accepted);
     }
@@ -266,7 +266,8 @@ final class MembershipChanger {
             return false;
         }
         if (ready && target.equals(log.membership())) {
-            Notice.ChangeDone result = change.foundInEffect == null ? doneNotice(change.input) : change.foundInEffect;
+            CoreEvent.ChangeDone result =
+                    change.foundInEffect == null ? doneNotice(change.input) : change.foundInEffect;
             change.foundInEffect = result;
             if (isConfirmed(change)) {
                 core.emit(result);
@@ -299,7 +300,7 @@ final class MembershipChanger {
             return false;
         } catch (ChangedMembership.Refused e) {
             boolean adds = change.addsServer();
-            core.emit(new Notice.ChangeRefused(
+            core.emit(new CoreEvent.ChangeRefused(
                     change.input.request(),
                     adds ? ChangeRefusal.SUPERSEDED : e.reason(),
                     e.explanation().map(cause -> adds ? cause + ". The new server stays a learner" : cause)));
@@ -411,12 +412,12 @@ final class MembershipChanger {
         core.emit(doneNotice(input));
     }
 
-    private Notice.ChangeDone doneNotice(Input.ChangeRequested input) {
-        return new Notice.ChangeDone(input.request(), log.membership(), log.membershipIndex());
+    private CoreEvent.ChangeDone doneNotice(Input.ChangeRequested input) {
+        return new CoreEvent.ChangeDone(input.request(), log.membership(), log.membershipIndex());
     }
 
     private void refuse(PendingChange change, ChangeRefusal reason) {
-        core.emit(new Notice.ChangeRefused(change.input.request(), reason));
+        core.emit(new CoreEvent.ChangeRefused(change.input.request(), reason));
     }
 
     /**
@@ -437,19 +438,19 @@ final class MembershipChanger {
      */
     void end() {
         if (committing != null) {
-            core.emit(new Notice.ChangeUnknown(committing.input.request()));
+            core.emit(new CoreEvent.ChangeUnknown(committing.input.request()));
             committing = null;
         }
         for (PendingChange change : waiting) {
             if (change.appended) {
-                core.emit(new Notice.ChangeUnknown(change.input.request()));
+                core.emit(new CoreEvent.ChangeUnknown(change.input.request()));
             } else {
                 refuse(change, ChangeRefusal.NOT_LEADER);
             }
         }
         waiting.clear();
         deferred.forEach(
-                request -> core.emit(new Notice.ChangeRefused(request.input.request(), ChangeRefusal.NOT_LEADER)));
+                request -> core.emit(new CoreEvent.ChangeRefused(request.input.request(), ChangeRefusal.NOT_LEADER)));
         deferred.clear();
     }
 }

@@ -11,10 +11,10 @@ final class Outbox {
     private List<Message> messages = List.of();
     private List<AfterSync> messagesAfterSync = List.of();
     private List<Load> loads = List.of();
-    private List<Notice> notices = List.of();
+    private List<CoreEvent> coreEvents = List.of();
 
     boolean isEmpty() {
-        return messages.isEmpty() && messagesAfterSync.isEmpty() && loads.isEmpty() && notices.isEmpty();
+        return messages.isEmpty() && messagesAfterSync.isEmpty() && loads.isEmpty() && coreEvents.isEmpty();
     }
 
     void send(Message message) {
@@ -29,8 +29,8 @@ final class Outbox {
         loads = Lists.with(loads, load);
     }
 
-    void emit(Notice notice) {
-        notices = Lists.with(notices, notice);
+    void emit(CoreEvent coreEvent) {
+        coreEvents = Lists.with(coreEvents, coreEvent);
     }
 
     /** Drops unsent acknowledgements of entries from {@code index} on, which were truncated. */
@@ -60,9 +60,9 @@ final class Outbox {
         return taken;
     }
 
-    List<Notice> takeNotices() {
-        List<Notice> taken = notices;
-        notices = List.of();
+    List<CoreEvent> takeCoreEvents() {
+        List<CoreEvent> taken = coreEvents;
+        coreEvents = List.of();
         return taken;
     }
 }

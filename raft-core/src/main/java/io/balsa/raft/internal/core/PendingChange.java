@@ -36,7 +36,7 @@ final class PendingChange {
      * The result to report, saved when the change was first found to be in effect. It does not include other changes
      * that commit while the confirming round is under way.
      */
-    Notice.@Nullable ChangeDone foundInEffect;
+    CoreEvent.@Nullable ChangeDone foundInEffect;
 
     private final Membership original; // the membership when the change was accepted
     private final Membership requested;

@@ -53,8 +53,8 @@ final class PreCandidate extends Campaigner {
      */
     @Override
     void onPreVoteReply(PreVoteReply reply) {
-        if (core.candidacy().provesVoterRemoval(reply.removedAt())) {
-            core.candidacy().onRemoved();
+        if (core.electionTimer().provesVoterRemoval(reply.removedAt())) {
+            core.electionTimer().onRemoved();
         } else if (reply.requestTerm() == core.currentTerm()) { // ignore replies from earlier terms
             count(reply.from(), reply.granted());
         }
@@ -90,7 +90,7 @@ final class PreCandidate extends Campaigner {
 
     @Override
     boolean extendsElection() {
-        return isPatient() && core.candidacy().mayCampaign();
+        return isPatient() && core.electionTimer().mayCampaign();
     }
 
     private boolean isPatient() {

@@ -3,8 +3,8 @@ package io.balsa.raft.internal.core;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.internal.core.identity.Seats;
 import io.balsa.raft.internal.core.identity.ServerFacts;
+import io.balsa.raft.internal.core.identity.VoterIdentities;
 import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
 import io.balsa.raft.internal.core.message.HeartbeatReply;
 import io.balsa.raft.internal.core.message.Message;
@@ -50,7 +50,7 @@ public final class RaftCore implements ServerFacts {
     private final DiskMonitor disk;
     private final SuccessorMonitor successors;
     private final Snapshots snapshots;
-    private final Candidacy candidacy;
+    private final ElectionTimer electionTimer;
     private final LeaderMessageFilter leaderMessages;
     private HardState hardState;
     private boolean hardStateUnwritten;
@@ -87,9 +87,9 @@ public final class RaftCore implements ServerFacts {
         hardStateUnwritten = stored.last().term() > stored.hardState().currentTerm();
         hardState = hardStateUnwritten ? new HardState(stored.last().term(), Optional.empty()) : stored.hardState();
         log = new RaftLog(stored, settings.recentBytes(), settings.options().oversizedBytes());
-        candidacy = new Candidacy(this);
+        electionTimer = new ElectionTimer(this);
         leaderMessages = new LeaderMessageFilter(nowNanos);
-        role = new Follower(this, null, candidacy.isOnlyVoter() ? nowNanos : candidacy.drawDeadline());
+        role = new Follower(this, null, electionTimer.isOnlyVoter() ? nowNanos : electionTimer.drawDeadline());
         snapshots = new Snapshots(log, settings.options().trailingEntries(), isWitness() ? 0 : Long.MAX_VALUE);
         announcements = new Announcements(this, outbox);
         invariants = new Invariants(this);
@@ -178,7 +178,7 @@ public final class RaftCore implements ServerFacts {
                 outboxEmpty ? List.of() : outbox.takeLoads(),
                 snapshots.takeWork(number),
                 log.takeCommitted(),
-                outboxEmpty ? List.of() : outbox.takeNotices(),
+                outboxEmpty ? List.of() : outbox.takeCoreEvents(),
                 new Ready.Status(role(), currentTerm(), leader(), log.commitIndex(), log.lastIndex()));
         disk.onReadyTaken(ready, nowNanos);
         evictUnneeded();
@@ -254,17 +254,17 @@ public final class RaftCore implements ServerFacts {
 
     @Override
     public boolean hasSeat() {
-        return candidacy.isVoter();
+        return electionTimer.isVoter();
     }
 
     @Override
     public long storeInSeat(NodeId voter) {
-        return candidacy.namedStore(voter);
+        return electionTimer.namedStore(voter);
     }
 
     @Override
-    public Seats seats() {
-        return candidacy.seats();
+    public VoterIdentities seats() {
+        return electionTimer.seats();
     }
 
     /** The membership in effect. */
@@ -304,12 +304,12 @@ public final class RaftCore implements ServerFacts {
      * The voters that were silent, or had lost their stores, when an election last failed for that reason. Empty while there is a leader.
      */
     public List<NodeId> missingVoters() {
-        return candidacy.missingVoters();
+        return electionTimer.missingVoters();
     }
 
     /** Whether this server's election needs every voter, because its log is empty or ends with a forced membership. */
     public boolean needsEveryVoter() {
-        return candidacy.needsEveryVoter();
+        return electionTimer.needsEveryVoter();
     }
 
     /** See {@link Bootstrapping#marked}. */
@@ -377,7 +377,7 @@ public final class RaftCore implements ServerFacts {
 
     /** Whether this {@link PreVoteReply#removedAt} proves that this server has been removed. */
     public boolean provesRemoval(long removedAt) {
-        return candidacy.provesRemoval(removedAt);
+        return electionTimer.provesRemoval(removedAt);
     }
 
     /** How long the disk has completed no write, once that is too long; otherwise 0. */
@@ -527,7 +527,7 @@ public final class RaftCore implements ServerFacts {
 
     /** Whether an election is due but {@linkplain Input.ElectionsAllowed not allowed} yet. */
     public boolean awaitsElectionTurn() {
-        return candidacy.awaitsTurn();
+        return electionTimer.awaitsTurn();
     }
 
     // --- input handlers ---
@@ -570,7 +570,7 @@ public final class RaftCore implements ServerFacts {
                 quiescent = false;
                 silentNanos.forEach((peer, silence) -> role.onHostContact(peer, nowNanos - silence));
             }
-            case Input.ElectionsAllowed(boolean allowed) -> candidacy.setTurn(allowed);
+            case Input.ElectionsAllowed(boolean allowed) -> electionTimer.setTurn(allowed);
             case Input.HostContact(NodeId peer, long nanos) -> role.onHostContact(peer, nanos);
             case Input.Crowded(boolean isCrowded) -> crowded = isCrowded;
             case Input.SkippedRoundsAllowed(boolean allowed) -> {
@@ -649,7 +649,7 @@ public final class RaftCore implements ServerFacts {
     private void onFirstEntryChosen(Input.FirstEntryChosen input) {
         if (log.lastIndex() == 0) {
             bootstrapping = bootstrapping.with(input.entry());
-            if (input.campaign() && candidacy.mayBootstrapOnRequest()) {
+            if (input.campaign() && electionTimer.mayBootstrapOnRequest()) {
                 becomeCandidate(RequestVote.Cause.BOOTSTRAP);
             }
         }
@@ -675,7 +675,7 @@ public final class RaftCore implements ServerFacts {
                 return;
             }
             // "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to follower."
-            long deadlineNanos = candidacy.regularDeadline(role.deadlineAfterStepDown());
+            long deadlineNanos = electionTimer.regularDeadline(role.deadlineAfterStepDown());
             setHardState(new HardState(message.term(), Optional.empty()));
             become(new Follower(this, null, deadlineNanos));
         }
@@ -722,8 +722,8 @@ public final class RaftCore implements ServerFacts {
         outbox.send(message);
     }
 
-    void emit(Notice notice) {
-        outbox.emit(notice);
+    void emit(CoreEvent coreEvent) {
+        outbox.emit(coreEvent);
     }
 
     /**
@@ -749,8 +749,8 @@ public final class RaftCore implements ServerFacts {
         return bootstrapping.automatic() && !isWitness();
     }
 
-    Candidacy candidacy() {
-        return candidacy;
+    ElectionTimer electionTimer() {
+        return electionTimer;
     }
 
     LeaderMessageFilter leaderMessages() {
@@ -775,7 +775,7 @@ public final class RaftCore implements ServerFacts {
 
     /** Becomes a follower in the current term, keeping the vote. */
     void becomeFollower(@Nullable NodeId leader) {
-        become(new Follower(this, leader, candidacy.drawDeadline()));
+        become(new Follower(this, leader, electionTimer.drawDeadline()));
     }
 
     /**
@@ -807,6 +807,6 @@ public final class RaftCore implements ServerFacts {
 
         hardState = next;
         hardStateUnwritten = true;
-        candidacy.cancelPendingCampaign(); // an election is under way
+        electionTimer.cancelPendingCampaign(); // an election is under way
     }
 }

@@ -72,7 +72,7 @@ final class ReadQueue {
         newReads.addAll(inRound);
         for (Read read : newReads) {
             if (read.reader.equals(core.self())) {
-                core.emit(new Notice.ReadFailed(read.id, Notice.Refusal.NOT_LEADER));
+                core.emit(new CoreEvent.ReadFailed(read.id, CoreEvent.Refusal.NOT_LEADER));
             }
         }
         newReads.clear();

@@ -23,13 +23,13 @@ import java.util.Optional;
  *   <li>perform {@code loads}, and answer each with {@link Input.Loaded} or {@link Input.ChunkLoaded};
  *   <li>carry out {@code snapshots}. An installation is written before the entries and synced with them;
  *   <li>apply the committed entries, at its own pace;
- *   <li>deliver {@code notices}.
+ *   <li>deliver {@code coreEvents}.
  * </ol>
  *
  * @param number the sequence number, from 1
  * @param committed the newly committed runs that are still cached. The last may extend past {@code commitIndex}.
  *     Earlier entries that are missing must be read from the storage
- * @param notices the notices, in the order of the events
+ * @param coreEvents the core events, in the order of the events
  * @param status the server's state after this batch
  */
 public record Ready(
@@ -41,7 +41,7 @@ public record Ready(
         List<Load> loads,
         SnapshotWork snapshots,
         List<EntryRun> committed,
-        List<Notice> notices,
+        List<CoreEvent> coreEvents,
         Status status) {
 
     /**

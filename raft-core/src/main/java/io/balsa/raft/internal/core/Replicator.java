@@ -306,7 +306,7 @@ final class Replicator {
         boolean isNewStore = storeId != follower.storeId();
         long recordedStore = isNewStore ? log.storeOf(id) : 0;
         if (follower.recordStore(storeId, recordedStore, latestRound)) {
-            core.emit(new Notice.StoreLost(id, recordedStore, storeId));
+            core.emit(new CoreEvent.StoreLost(id, recordedStore, storeId));
         }
         follower.recordContact(core.nowNanos());
         return follower;
@@ -331,7 +331,7 @@ final class Replicator {
             boolean silent = silence >= core.settings().options().silenceNanos();
             if (silent != follower.isSilenceReported() && !follower.isLeaving()) {
                 follower.setSilenceReported(silent);
-                core.emit(new Notice.PeerSilence(follower.id(), silent, silence));
+                core.emit(new CoreEvent.PeerSilence(follower.id(), silent, silence));
             }
         }
     }

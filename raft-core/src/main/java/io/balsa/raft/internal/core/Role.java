@@ -78,7 +78,7 @@ abstract sealed class Role permits Follower, Campaigner, Leader {
 
     /** The election deadline to use if a higher term turns this server into a follower. */
     long deadlineAfterStepDown() {
-        return core.candidacy().drawDeadline();
+        return core.electionTimer().drawDeadline();
     }
 
     void onStarted() {}
@@ -108,11 +108,11 @@ abstract sealed class Role permits Follower, Campaigner, Leader {
     void onHostContact(NodeId peer, long nanos) {}
 
     void onProposed(Input.Proposed input) {
-        core.emit(new Notice.ProposalsRefused(input.batch(), 0, Notice.Refusal.NOT_LEADER));
+        core.emit(new CoreEvent.ProposalsRefused(input.batch(), 0, CoreEvent.Refusal.NOT_LEADER));
     }
 
     void onReadRequested(Input.ReadRequested input) {
-        core.emit(new Notice.ReadFailed(input.read(), Notice.Refusal.NOT_LEADER));
+        core.emit(new CoreEvent.ReadFailed(input.read(), CoreEvent.Refusal.NOT_LEADER));
     }
 
     void onCommitAwaited(Input.CommitAwaited input) {}
@@ -134,11 +134,11 @@ abstract sealed class Role permits Follower, Campaigner, Leader {
     void onSnapshotReceived(SnapshotInfo snapshot) {}
 
     void onChangeRequested(Input.ChangeRequested input) {
-        core.emit(new Notice.ChangeRefused(input.request(), ChangeRefusal.NOT_LEADER));
+        core.emit(new CoreEvent.ChangeRefused(input.request(), ChangeRefusal.NOT_LEADER));
     }
 
     void onTransferRequested(Input.TransferRequested input) {
-        core.emit(new Notice.ChangeRefused(input.request(), ChangeRefusal.NOT_LEADER));
+        core.emit(new CoreEvent.ChangeRefused(input.request(), ChangeRefusal.NOT_LEADER));
     }
 
     /** Called when the sender of this reply reports that it is not ready to lead. */
@@ -206,7 +206,7 @@ abstract sealed class Role permits Follower, Campaigner, Leader {
     void onPreVote(PreVote request) {
         boolean granted = request.term() >= core.currentTerm()
                 && wouldVoteFor(request.last())
-                && !core.candidacy().isVotingSlowly();
+                && !core.electionTimer().isVotingSlowly();
         core.send(new PreVoteReply(
                 core.currentTerm(), core.self(), request.from(), request.term(), granted, removedAt(request.from())));
     }
@@ -215,7 +215,7 @@ abstract sealed class Role permits Follower, Campaigner, Leader {
         return last.isAtLeastAsUpToDateAs(log.last())
                 && !log.isUnderRepair()
                 && !hasLiveLeader()
-                && !core.candidacy().isBoundByLease();
+                && !core.electionTimer().isBoundByLease();
     }
 
     /** Any role replies, whatever its term. */
@@ -238,7 +238,7 @@ abstract sealed class Role permits Follower, Campaigner, Leader {
         assert request.term() == core.currentTerm() : "the core drops or adopts any other term";
 
         boolean voteAvailable = core.votedFor().map(request.from()::equals).orElse(true);
-        boolean protectsLeader = core.candidacy().isBoundByLease() && !request.isRequested();
+        boolean protectsLeader = core.electionTimer().isBoundByLease() && !request.isRequested();
         boolean granted = voteAvailable
                 && !protectsLeader
                 && !log.isUnderRepair()
@@ -261,7 +261,7 @@ abstract sealed class Role permits Follower, Campaigner, Leader {
      */
     private boolean ignores(RequestVote request) {
         boolean protectsLeader = (core.settings().checkQuorum() && hasLiveLeader())
-                || core.candidacy().isBoundByLease();
+                || core.electionTimer().isBoundByLease();
         boolean ignored = protectsLeader && !request.isRequested();
         long removedAt = ignored ? removedAt(request.from()) : 0;
         if (removedAt > 0) {

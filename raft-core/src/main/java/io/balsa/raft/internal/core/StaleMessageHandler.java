@@ -89,8 +89,8 @@ final class StaleMessageHandler {
 
     /** The vote is stale, but the reply may still report that this candidate was removed. */
     private void onRequestVoteReply(RequestVoteReply reply) {
-        if (core.role() == RaftRole.CANDIDATE && core.candidacy().provesVoterRemoval(reply.removedAt())) {
-            core.candidacy().onRemoved();
+        if (core.role() == RaftRole.CANDIDATE && core.electionTimer().provesVoterRemoval(reply.removedAt())) {
+            core.electionTimer().onRemoved();
         }
     }
 }

@@ -46,15 +46,15 @@ final class SuccessorMonitor {
             for (Waiting waiter : waiting) {
                 core.emit(
                         reelected
-                                ? new Notice.ChangeRefused(waiter.request, ChangeRefusal.TRANSFER_TIMED_OUT)
-                                : new Notice.TransferDone(waiter.request, leader.get()));
+                                ? new CoreEvent.ChangeRefused(waiter.request, ChangeRefusal.TRANSFER_TIMED_OUT)
+                                : new CoreEvent.TransferDone(waiter.request, leader.get()));
             }
             waiting.clear();
         }
         waiting.removeIf(waiter -> {
             boolean timedOut = core.nowNanos() - waiter.deadlineNanos >= 0;
             if (timedOut) {
-                core.emit(new Notice.ChangeRefused(waiter.request, ChangeRefusal.TRANSFER_TIMED_OUT));
+                core.emit(new CoreEvent.ChangeRefused(waiter.request, ChangeRefusal.TRANSFER_TIMED_OUT));
             }
             return timedOut;
         });

@@ -70,12 +70,12 @@ final class Transfer {
     boolean onRequested(Input.TransferRequested input, boolean changeInProgress) {
         Optional<ChangeRefusal> refusal = refusalOf(input, changeInProgress);
         if (refusal.isPresent()) {
-            core.emit(new Notice.ChangeRefused(input.request(), refusal.get()));
+            core.emit(new CoreEvent.ChangeRefused(input.request(), refusal.get()));
             return false;
         }
         if (input.target().filter(witnessRules::isWitness).isPresent()) {
             String cause = "node " + input.target().get().value() + " is a witness, which cannot serve as the leader";
-            core.emit(new Notice.ChangeRefused(input.request(), ChangeRefusal.NO_SUCCESSOR, Optional.of(cause)));
+            core.emit(new CoreEvent.ChangeRefused(input.request(), ChangeRefusal.NO_SUCCESSOR, Optional.of(cause)));
             return false;
         }
         tried.clear();
@@ -195,7 +195,7 @@ final class Transfer {
     }
 
     private void refuse(Search failed, ChangeRefusal reason) {
-        core.emit(new Notice.ChangeRefused(failed.request, reason));
+        core.emit(new CoreEvent.ChangeRefused(failed.request, reason));
         search = null;
         successor = null;
     }
@@ -205,8 +205,8 @@ final class Transfer {
         return search != null && deadlineNanos - otherNanos < 0 ? deadlineNanos : otherNanos;
     }
 
-    Notice.Refusal proposalRefusal() {
-        return pausesCommands() ? Notice.Refusal.TRANSFER_IN_PROGRESS : Notice.Refusal.DISK_FULL;
+    CoreEvent.Refusal proposalRefusal() {
+        return pausesCommands() ? CoreEvent.Refusal.TRANSFER_IN_PROGRESS : CoreEvent.Refusal.DISK_FULL;
     }
 
     /**

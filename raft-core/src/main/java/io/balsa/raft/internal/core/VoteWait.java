@@ -51,7 +51,7 @@ final class VoteWait {
     /** A refusal alone ends only the first election, because a voter whose log is under repair refuses in every term. */
     boolean isWorthwhile() {
         return !hasRival
-                && (refusers.isEmpty() || core.candidacy().isProtracted())
+                && (refusers.isEmpty() || core.electionTimer().isProtracted())
                 && core.nowNanos() - startedNanos < core.settings().options().voteWaitNanos();
     }
 }

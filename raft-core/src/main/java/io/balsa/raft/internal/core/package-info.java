@@ -8,7 +8,7 @@
  *
  * <p>Start with {@code Input} and {@code Ready}; then {@code RaftCore}, the rules for all servers; then
  * {@code Follower.onAppendEntries} with figure 3.1 beside it; then {@code Campaigner}, {@code Candidate} and
- * {@code Ballot}; then {@code Leader}, {@code Replicator}, {@code Progress}, {@code Commitment} and {@code ReadQueue}.
+ * {@code Ballot}; then {@code Leader}, {@code Replicator}, {@code Progress}, {@code CommitTracker} and {@code ReadQueue}.
  *
  * <table>
  *   <caption>The dissertation, section by section</caption>

@@ -77,7 +77,7 @@ final class GroupRegistry extends AbstractAgent {
         super("groups");
         this.host = host;
         storage = host.parts().storage();
-        batch = new CreationBatch(host.seams().clock());
+        batch = new CreationBatch(host.environment().clock());
     }
 
     /** Runs before this agent starts. A group that cannot be opened does not keep the others from running. */
@@ -363,7 +363,7 @@ final class GroupRegistry extends AbstractAgent {
             stop(group, Optional.of(next));
             return;
         }
-        long deadlineNanos = host.seams().clock().nanoTime()
+        long deadlineNanos = host.environment().clock().nanoTime()
                 + host.parts().config().closeTimeout().toNanos() / 2;
         stopping.put(group.id, new Stopping(group, Optional.of(listeners), deadlineNanos, Optional.of(next)));
         var _ = listeners.thenRun(this::wake);
@@ -373,7 +373,7 @@ final class GroupRegistry extends AbstractAgent {
         RaftConfig config = host.parts().config();
         long patienceNanos = Math.max(
                 config.closeTimeout().toNanos(), config.electionTimeout().toNanos());
-        long deadlineNanos = host.seams().clock().nanoTime() + patienceNanos;
+        long deadlineNanos = host.environment().clock().nanoTime() + patienceNanos;
         stopping.put(group.id, new Stopping(group, Optional.empty(), deadlineNanos, then));
         group.halt(Optional.empty());
     }
@@ -421,7 +421,7 @@ final class GroupRegistry extends AbstractAgent {
 
     private boolean isOver(Stopping stop) {
         return stop.listeners.map(Future::isDone).orElseGet(stop.group::hasEnded)
-                || host.seams().clock().nanoTime() - stop.deadlineNanos >= 0;
+                || host.environment().clock().nanoTime() - stop.deadlineNanos >= 0;
     }
 
     private void advance(Stopping stop) {
@@ -490,7 +490,7 @@ final class GroupRegistry extends AbstractAgent {
 
     @Override
     public long nanosToDeadline() {
-        long nowNanos = host.seams().clock().nanoTime();
+        long nowNanos = host.environment().clock().nanoTime();
         return stopping.values().stream()
                 .mapToLong(stop -> Math.max(0, stop.deadlineNanos - nowNanos))
                 .min()

@@ -16,7 +16,7 @@ final class HostHealth {
 
     private HostHealth() {}
 
-    static RaftHealth of(HostResources host, GroupRegistry groups, StorageUpkeep upkeep) {
+    static RaftHealth of(HostResources host, GroupRegistry groups, StorageMaintenance maintenance) {
         Map<Kind, SortedMap<Integer, String>> found = new EnumMap<>(Kind.class);
         groups.unopened()
                 .forEach((id, cause) -> found.computeIfAbsent(Kind.STOPPED, _ -> new TreeMap<>())
@@ -31,7 +31,7 @@ final class HostHealth {
         }
         BiConsumer<Integer, String> failing = (id, sentence) ->
                 found.computeIfAbsent(Kind.TASK_FAILING, _ -> new TreeMap<>()).putIfAbsent(id, sentence);
-        upkeep.failures().forEach(failing);
+        maintenance.failures().forEach(failing);
         groups.undeleted()
                 .forEach((id, cause) -> failing.accept(
                         id, "its data could not be deleted, which is retried at the next start: " + cause));

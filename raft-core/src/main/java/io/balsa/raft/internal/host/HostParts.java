@@ -4,8 +4,8 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.internal.node.NodeRuntime;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeLog;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.transport.Transport;
@@ -34,7 +34,8 @@ public record HostParts(
     /** Builds a group's replica on the host's shared parts, without starting it. */
     @FunctionalInterface
     public interface Replicas {
-        NodeRuntime build(int group, Membership initial, Storage storage, Transport transport, Seams seams);
+        NodeRuntime build(
+                int group, Membership initial, Storage storage, Transport transport, NodeEnvironment environment);
     }
 
     /**

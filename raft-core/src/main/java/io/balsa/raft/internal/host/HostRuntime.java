@@ -19,14 +19,14 @@ import io.balsa.raft.internal.runtime.agent.AbstractAgent;
 import io.balsa.raft.internal.runtime.agent.Agent;
 import io.balsa.raft.internal.runtime.agent.AgentGroup;
 import io.balsa.raft.internal.runtime.agent.Clock;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.runtime.agent.Startup;
 import io.balsa.raft.internal.runtime.health.HealthCheck;
 import io.balsa.raft.internal.runtime.health.NewAddresses;
 import io.balsa.raft.internal.shared.access.Profile;
 import io.balsa.raft.internal.shared.support.ContextLoader;
-import io.balsa.raft.internal.shared.support.WrappedCalls;
+import io.balsa.raft.internal.shared.support.CurrentCaller;
 import io.balsa.raft.internal.shared.version.Release;
 import io.balsa.raft.transport.TransportException;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ public final class HostRuntime implements RaftHost {
     private final HostResources shared;
     private final Profile profile;
     private final GroupRegistry groups;
-    private final StorageUpkeep upkeep;
+    private final StorageMaintenance maintenance;
     private final LeaderBalancer balancer;
     private final AgentGroup workers;
     private final AgentGroup control;
@@ -72,19 +72,20 @@ public final class HostRuntime implements RaftHost {
     private boolean closed;
 
     /** A host that does nothing before {@link #start}. */
-    public HostRuntime(HostParts parts, Seams seams) {
+    public HostRuntime(HostParts parts, NodeEnvironment environment) {
         this.parts = parts;
         identity = new NodeIdentity(parts.cluster(), parts.self(), 0);
-        shared = HostResources.of(parts, seams);
+        shared = HostResources.of(parts, environment);
         profile = new Profile(
                 parts.config().maxCommandBytes(),
                 parts.config().maxQueueDelay(),
                 shared.totals().durations());
         groups = new GroupRegistry(shared);
-        upkeep = new StorageUpkeep(shared, groups, this::onFailure);
+        maintenance = new StorageMaintenance(shared, groups, this::onFailure);
         balancer = new LeaderBalancer(shared, groups);
-        workers = new AgentGroup(seams.clock(), shared.workers().agents());
-        control = new AgentGroup(seams.clock(), List.of(new PeriodicAgent("beat", seams.clock(), this::beat), groups));
+        workers = new AgentGroup(environment.clock(), shared.workers().agents());
+        control = new AgentGroup(
+                environment.clock(), List.of(new PeriodicAgent("beat", environment.clock(), this::beat), groups));
     }
 
     // --- lifecycle ---
@@ -97,16 +98,18 @@ public final class HostRuntime implements RaftHost {
     private void open() {
         synchronized (lifecycle) {
             try {
-                Seams seams = shared.seams();
+                NodeEnvironment environment = shared.environment();
                 parts.transport().bind();
                 identity = parts.storage()
                         .open(new NodeIdentity(
-                                parts.cluster(), parts.self(), seams.random().nextLong()));
+                                parts.cluster(),
+                                parts.self(),
+                                environment.random().nextLong()));
                 parts.transport().start(identity, shared.network().clients.inFrontOf(shared.network()));
-                workers.run(seams.scheduler(), this::onFailure, _ -> {});
+                workers.run(environment.scheduler(), this::onFailure, _ -> {});
                 groups.openStored();
-                upkeep.start();
-                control.run(seams.scheduler(), this::onFailure, _ -> {});
+                maintenance.start();
+                control.run(environment.scheduler(), this::onFailure, _ -> {});
                 parts.log()
                         .info(
                                 "started {} groups with {}, on Balsa {}",
@@ -126,7 +129,7 @@ public final class HostRuntime implements RaftHost {
         parts.transport().failure().ifPresent(cause -> {
             throw new TransportException("the transport has failed: " + cause);
         });
-        boolean working = shared.workers().sample(shared.seams().clock().nanoTime(), this::onFailure);
+        boolean working = shared.workers().sample(shared.environment().clock().nanoTime(), this::onFailure);
         shared.network()
                 .beat(new Liveness.Condition(
                         working && failure.get() == null,
@@ -152,7 +155,7 @@ public final class HostRuntime implements RaftHost {
     private void stopAfter(Throwable cause) {
         groups.refuse(new NodeStoppedException("the host has stopped after a failure: " + cause, cause));
         balancer.failIfStopped();
-        upkeep.stop();
+        maintenance.stop();
         for (HostedGroup group : groups.opened()) {
             group.halt(Optional.of(cause));
             groups.onFailure(group);
@@ -187,7 +190,7 @@ public final class HostRuntime implements RaftHost {
 
     /** Leader-only work stops before a successor starts its own. All groups share half of the close timeout. */
     private void stopListeners() {
-        Clock clock = shared.seams().clock();
+        Clock clock = shared.environment().clock();
         long deadline = clock.nanoTime() + parts.config().closeTimeout().toNanos() / 2;
         List<HostedGroup> all = List.copyOf(groups.opened());
         for (HostedGroup group : all) {
@@ -200,7 +203,7 @@ public final class HostRuntime implements RaftHost {
         if (!parts.config().transferOnClose() || groups.refusal().isPresent()) {
             return;
         }
-        long deadlineNanos = shared.seams().clock().nanoTime()
+        long deadlineNanos = shared.environment().clock().nanoTime()
                 + parts.config().closeTimeout().toNanos() / 2;
         CompletableFuture<Void> own = onAllGroups(NodeRuntime::finishOwnCommands);
         await("transfer all leaderships", drain(), deadlineNanos);
@@ -211,16 +214,16 @@ public final class HostRuntime implements RaftHost {
     /** The groups that this host still leads share one short wait (ADR 183). */
     private void recordTimeOnClose() {
         CompletableFuture<Void> recorded = onAllGroups(NodeRuntime::finishLogTime);
-        if (shared.seams().scheduler().runsInBackground()) {
-            long nowNanos = shared.seams().clock().nanoTime();
+        if (shared.environment().scheduler().runsInBackground()) {
+            long nowNanos = shared.environment().clock().nanoTime();
             await("record the log time", recorded, nowNanos + NodeRuntime.logTimeWaitNanos(parts.config()));
         }
     }
 
     private void awaitVerdictsOnClose() {
         CompletableFuture<Void> finished = onAllGroups(NodeRuntime::finishVerdicts);
-        if (shared.seams().scheduler().runsInBackground()) {
-            long nowNanos = shared.seams().clock().nanoTime();
+        if (shared.environment().scheduler().runsInBackground()) {
+            long nowNanos = shared.environment().clock().nanoTime();
             await(
                     "wait for verdicts",
                     finished,
@@ -235,7 +238,7 @@ public final class HostRuntime implements RaftHost {
 
     private void await(String step, CompletableFuture<?> future, long deadlineNanos) {
         try {
-            future.get(deadlineNanos - shared.seams().clock().nanoTime(), TimeUnit.NANOSECONDS);
+            future.get(deadlineNanos - shared.environment().clock().nanoTime(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
             parts.log().info("could not {}: {}", step, e.toString());
         } catch (InterruptedException _) {
@@ -244,7 +247,7 @@ public final class HostRuntime implements RaftHost {
     }
 
     private void stop() {
-        Clock clock = shared.seams().clock();
+        Clock clock = shared.environment().clock();
         long deadline = clock.nanoTime() + parts.config().closeTimeout().toNanos();
         if (failure.get() == null) {
             groups.refuse(new NodeStoppedException("the host is closed"));
@@ -252,7 +255,7 @@ public final class HostRuntime implements RaftHost {
         List<AbstractAgent> late = new ArrayList<>(control.stopInOrder(deadline - clock.nanoTime()));
         groups.failRunningRequest();
         balancer.failIfStopped();
-        upkeep.stop();
+        maintenance.stop();
         groups.opened().forEach(group -> group.halt(Optional.empty()));
         late.addAll(workers.stopInOrder(deadline - clock.nanoTime()));
         late.addAll(shared.workers().stopSpares(deadline));
@@ -277,7 +280,7 @@ public final class HostRuntime implements RaftHost {
 
     private void closeGroups(long deadlineNanos) {
         for (HostedGroup group : groups.opened()) {
-            group.stopOwnThread(deadlineNanos - shared.seams().clock().nanoTime());
+            group.stopOwnThread(deadlineNanos - shared.environment().clock().nanoTime());
             group.closeWithoutWaiting();
         }
     }
@@ -417,7 +420,7 @@ public final class HostRuntime implements RaftHost {
 
     @Override
     public NodeIdentity identity() {
-        WrappedCalls.onIdentity(profile);
+        CurrentCaller.onIdentity(profile);
         return identity;
     }
 
@@ -455,6 +458,6 @@ public final class HostRuntime implements RaftHost {
     public RaftHealth health() {
         return groups.refusal()
                 .map(stopped -> HealthCheck.stopped(String.valueOf(stopped.getMessage())))
-                .orElseGet(() -> loader.call(() -> HostHealth.of(shared, groups, upkeep)));
+                .orElseGet(() -> loader.call(() -> HostHealth.of(shared, groups, maintenance)));
     }
 }

@@ -12,8 +12,8 @@ import io.balsa.raft.internal.runtime.agent.Agent;
 import io.balsa.raft.internal.runtime.agent.AgentGroup;
 import io.balsa.raft.internal.runtime.agent.AgentScheduler;
 import io.balsa.raft.internal.runtime.agent.Hosting;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.QueryThreads;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.runtime.agent.TurnLength;
 import io.balsa.raft.internal.shared.io.EarlyCompaction;
 import io.balsa.raft.internal.shared.io.StagedCreation;
@@ -36,7 +36,7 @@ final class HostedGroup implements Hosting {
 
     final int id;
     final NodeRuntime node;
-    boolean missedTurn; // guarded by ElectionTurns
+    boolean missedTurn; // guarded by ElectionThrottle
     private final HostResources host;
     private final GroupRegistry registry;
     private final GroupTransport transport;
@@ -65,14 +65,14 @@ final class HostedGroup implements Hosting {
         budgets = host.budgets().share();
         storage = host.parts().storage().group(id);
         transport = new GroupTransport(this, host.network(), host.parts().self());
-        Seams shared = host.seams();
-        Seams seams = new Seams(
+        NodeEnvironment shared = host.environment();
+        NodeEnvironment environment = new NodeEnvironment(
                 shared.clock(),
                 new SplittableRandom(shared.random().nextLong()),
                 new Scheduler(),
                 shared.probe(),
                 Optional.of(this));
-        node = host.parts().replicas().build(id, initial, storage, transport, seams);
+        node = host.parts().replicas().build(id, initial, storage, transport, environment);
         if (storage instanceof EarlyCompaction compaction) {
             compaction.compactEarlyIf(this::isIdleOnAllMembers);
         }
@@ -133,7 +133,7 @@ final class HostedGroup implements Hosting {
 
         @Override
         public Optional<QueryThreads> queryThreads() {
-            return host.seams().scheduler().queryThreads();
+            return host.environment().scheduler().queryThreads();
         }
     }
 
@@ -141,9 +141,9 @@ final class HostedGroup implements Hosting {
         AgentPool pool = host.workers().poolOf(agent);
         if (agent.name().equals("apply")
                 && host.parts().limits().dedicatedApplyThread().test(id)) {
-            pool = new AgentPool("apply-group-" + id, 1, host.seams().clock());
-            AgentGroup thread = new AgentGroup(host.seams().clock(), pool.workers());
-            thread.run(host.seams().scheduler(), new Lifecycle(onFailure), _ -> {});
+            pool = new AgentPool("apply-group-" + id, 1, host.environment().clock());
+            AgentGroup thread = new AgentGroup(host.environment().clock(), pool.workers());
+            thread.run(host.environment().scheduler(), new Lifecycle(onFailure), _ -> {});
             host.workers().dedicated.add(pool);
             ownPool = pool;
             ownThread = thread;
@@ -420,7 +420,7 @@ final class HostedGroup implements Hosting {
     }
 
     NodeId firstChoice() {
-        return ElectionTurns.firstChoice(id, latestStatus().membership());
+        return ElectionThrottle.firstChoice(id, latestStatus().membership());
     }
 
     @Override

@@ -39,7 +39,7 @@ final class LeaderBalancer {
         Bundler bundler = shared.network().bundler;
         survey = new LoadSurvey(
                 self,
-                shared.seams().clock(),
+                shared.environment().clock(),
                 shared.parts().config().electionTimeout().toNanos(),
                 () -> LeaderPlan.load(self, groups.led(), availableHosts()::contains),
                 liveness::surveyablePeers,

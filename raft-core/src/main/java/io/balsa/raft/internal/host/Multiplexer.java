@@ -3,7 +3,7 @@ package io.balsa.raft.internal.host;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.internal.core.message.MalformedMessageException;
 import io.balsa.raft.internal.node.ClientDirectory;
-import io.balsa.raft.internal.runtime.agent.Seams;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.telemetry.DroppedFrameLog;
 import io.balsa.raft.transport.Transport;
 import java.nio.ByteBuffer;
@@ -26,20 +26,20 @@ final class Multiplexer implements Transport.Receiver {
     private final SilentHostLog silentHosts;
     private volatile BiConsumer<NodeId, ByteBuffer> surveys = (_, _) -> {};
 
-    Multiplexer(HostParts parts, Seams seams, Bundler bundler, AgentPool consensus) {
+    Multiplexer(HostParts parts, NodeEnvironment environment, Bundler bundler, AgentPool consensus) {
         this.bundler = bundler;
         this.consensus = consensus;
         transport = parts.transport();
         liveness = new Liveness(
-                seams.clock(),
-                new SplittableRandom(seams.random().nextLong()),
+                environment.clock(),
+                new SplittableRandom(environment.random().nextLong()),
                 bundler,
                 routes,
                 parts.config().electionTimeout().toNanos());
         directory = new PeerDirectory(parts.self(), transport, liveness::isLive);
         clients = new ClientDirectory(parts.self(), transport, directory::hosts, directory::onDemand);
         silentHosts = new SilentHostLog(parts);
-        dropped = new DroppedFrameLog(parts.self(), seams.clock());
+        dropped = new DroppedFrameLog(parts.self(), environment.clock());
     }
 
     void onSurveyRecord(BiConsumer<NodeId, ByteBuffer> handler) {

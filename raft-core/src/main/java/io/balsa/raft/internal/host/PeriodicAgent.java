@@ -5,7 +5,7 @@ import io.balsa.raft.internal.runtime.agent.Clock;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Repeats a step of a host's upkeep. */
+/** Repeats a step of a host's maintenance. */
 final class PeriodicAgent extends AbstractAgent {
 
     private static final long MAX_PAUSE_NANOS = TimeUnit.DAYS.toNanos(1);

@@ -3,7 +3,7 @@ package io.balsa.raft.internal.host;
 import io.balsa.raft.internal.runtime.agent.AbstractAgent;
 import io.balsa.raft.internal.runtime.agent.AgentGroup;
 import io.balsa.raft.internal.runtime.agent.AgentScheduler;
-import io.balsa.raft.internal.runtime.agent.Seams;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,12 +16,12 @@ final class SpareWorkers {
     private record Spare(AbstractAgent worker, AgentGroup thread) {}
 
     private final AgentPool pool;
-    private final Seams seams;
+    private final NodeEnvironment environment;
     private final List<Spare> spares = new CopyOnWriteArrayList<>(); // until their threads end
 
-    SpareWorkers(AgentPool pool, Seams seams) {
+    SpareWorkers(AgentPool pool, NodeEnvironment environment) {
         this.pool = pool;
-        this.seams = seams;
+        this.environment = environment;
     }
 
     /** Samples the pool, and starts at most one thread. For one sampling thread. */
@@ -30,9 +30,9 @@ final class SpareWorkers {
             spares.stream().filter(spare -> pool.removeIfIdle(spare.worker)).forEach(spare -> spare.thread.stop());
         } else if (pool.hasQueued() && spares.size() < MAX_SPARES) {
             AbstractAgent worker = pool.addSpare();
-            Spare spare = new Spare(worker, new AgentGroup(seams.clock(), List.of(worker)));
+            Spare spare = new Spare(worker, new AgentGroup(environment.clock(), List.of(worker)));
             spares.add(spare);
-            spare.thread.run(seams.scheduler(), onFailure, _ -> spares.remove(spare));
+            spare.thread.run(environment.scheduler(), onFailure, _ -> spares.remove(spare));
         } else {
             pool.reportQueued();
         }
@@ -42,7 +42,8 @@ final class SpareWorkers {
     List<AbstractAgent> stop(long deadlineNanos) {
         List<AbstractAgent> late = new ArrayList<>();
         for (Spare spare : spares) {
-            late.addAll(spare.thread.stopInOrder(deadlineNanos - seams.clock().nanoTime()));
+            late.addAll(
+                    spare.thread.stopInOrder(deadlineNanos - environment.clock().nanoTime()));
         }
         return late;
     }

@@ -4,7 +4,7 @@ import io.balsa.raft.internal.runtime.agent.AbstractAgent;
 import io.balsa.raft.internal.runtime.agent.Agent;
 import io.balsa.raft.internal.runtime.agent.AgentScheduler;
 import io.balsa.raft.internal.runtime.agent.Clock;
-import io.balsa.raft.internal.runtime.agent.Seams;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.TurnLength;
 import io.balsa.raft.internal.runtime.pacing.LagLimits;
 import java.util.List;
@@ -43,8 +43,8 @@ final class Workers {
     private volatile boolean overloaded;
     private int overloadSamples;
 
-    Workers(HostParts parts, Seams seams, Runnable flush) {
-        Clock clock = seams.clock();
+    Workers(HostParts parts, NodeEnvironment environment, Runnable flush) {
+        Clock clock = environment.clock();
         HostParts.Limits limits = parts.limits();
         consensus = new AgentPool("consensus", limits.consensusThreads(), clock);
         log = new AgentPool("log", 1, clock);
@@ -54,7 +54,7 @@ final class Workers {
         apply = new AgentPool("apply", limits.applyThreads(), clock);
         restore = new AgentPool("restore", limits.snapshots(), clock);
         largeRestore = new AgentPool("restore-large", limits.snapshots(), clock);
-        spares = List.of(new SpareWorkers(snapshot, seams), new SpareWorkers(restore, seams));
+        spares = List.of(new SpareWorkers(snapshot, environment), new SpareWorkers(restore, environment));
         thresholdNanos = Math.max(
                 parts.config().silenceThreshold().toNanos(),
                 parts.config().electionTimeout().toNanos());

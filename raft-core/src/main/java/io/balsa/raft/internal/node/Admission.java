@@ -51,7 +51,7 @@ final class Admission {
         RunningNode current = lifecycle.running();
         return current == null
                 ? Levels.LATEST_LIBRARY
-                : current.history().stamper().appendedLibraryLevel();
+                : current.history().headerWriter().appendedLibraryLevel();
     }
 
     // --- proposals ---

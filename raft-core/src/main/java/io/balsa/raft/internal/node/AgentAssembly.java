@@ -3,14 +3,14 @@ package io.balsa.raft.internal.node;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.feature.watch.ParkedReads;
 import io.balsa.raft.internal.feature.watch.WatchPace;
 import io.balsa.raft.internal.feature.watch.WatchSlots;
 import io.balsa.raft.internal.runtime.agent.Hosting;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.runtime.agent.Sender;
 import io.balsa.raft.internal.runtime.apply.AppliedPosition;
 import io.balsa.raft.internal.runtime.apply.ApplyAgent;
@@ -19,10 +19,10 @@ import io.balsa.raft.internal.runtime.apply.LocalSnapshots;
 import io.balsa.raft.internal.runtime.apply.Memory;
 import io.balsa.raft.internal.runtime.apply.Rebuild;
 import io.balsa.raft.internal.runtime.apply.SnapshotTrigger;
-import io.balsa.raft.internal.runtime.apply.StateHome;
+import io.balsa.raft.internal.runtime.apply.StateBackend;
 import io.balsa.raft.internal.runtime.consensus.ConsensusAgent;
 import io.balsa.raft.internal.runtime.consensus.ConsensusMonitor;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
 import io.balsa.raft.internal.runtime.consensus.Features;
 import io.balsa.raft.internal.runtime.consensus.FollowerLoader;
 import io.balsa.raft.internal.runtime.consensus.LagMonitor;
@@ -36,8 +36,8 @@ import io.balsa.raft.internal.runtime.consensus.ReadProbe;
 import io.balsa.raft.internal.runtime.consensus.ReadyDispatcher;
 import io.balsa.raft.internal.runtime.consensus.ReplicaCondition;
 import io.balsa.raft.internal.runtime.consensus.Requests;
+import io.balsa.raft.internal.runtime.consensus.SlowPath;
 import io.balsa.raft.internal.runtime.consensus.StatusPublisher;
-import io.balsa.raft.internal.runtime.consensus.Upkeep;
 import io.balsa.raft.internal.runtime.health.CatchUpMonitor;
 import io.balsa.raft.internal.runtime.health.Move;
 import io.balsa.raft.internal.runtime.health.Watchdog;
@@ -105,7 +105,7 @@ final class AgentAssembly {
     private final ReplicaAssembly replica;
     private final StateAssembly state;
     private final NodeParts parts;
-    private final Seams seams;
+    private final NodeEnvironment environment;
     private final Placement placement;
 
     private final Rebuild rebuild;
@@ -115,21 +115,27 @@ final class AgentAssembly {
         this.replica = replica;
         this.state = state;
         parts = replica.parts;
-        seams = replica.seams;
+        environment = replica.environment;
         placement = replica.placement;
         budgets = placement.budgets();
-        diskSpace = new DiskSpaceCheck(parts.storage(), seams.clock(), this::freeSpaceForCommand);
+        diskSpace = new DiskSpaceCheck(parts.storage(), environment.clock(), this::freeSpaceForCommand);
         commandCheck = new CommandCheck(
-                parts, state.replicated.application(), seams.clock(), state.history.stamper()::appendedLibraryLevel);
+                parts,
+                state.replicated.application(),
+                environment.clock(),
+                state.history.headerWriter()::appendedLibraryLevel);
         sender = new Sender(
-                parts.transport(), seams.probe(), state.history.stamper()::stampFor, state.history.links()::isTooOld);
-        droppedFrames = new DroppedFrameLog(parts.self(), seams.clock());
-        completer = Completer.of(parts, seams.probe());
+                parts.transport(),
+                environment.probe(),
+                state.history.headerWriter()::headerFor,
+                state.history.links()::isTooOld);
+        droppedFrames = new DroppedFrameLog(parts.self(), environment.clock());
+        completer = Completer.of(parts, environment.probe());
         log = logAgent();
         load = loadAgent();
         snapshots = snapshotAgent();
         localSnapshots = localSnapshots();
-        leadership = new Leadership(seams.clock(), this::retryRead);
+        leadership = new Leadership(environment.clock(), this::retryRead);
         Membership initial = stored.initialMembership();
         AppliedPosition position = new AppliedPosition(initial, initial.contains(parts.self()));
         ApplyAgent.State applied =
@@ -142,12 +148,12 @@ final class AgentAssembly {
         peers = peers(stored);
         status = new StatusPublisher(state.identity, state.core, peers, apply::appliedIndex);
         members = memberPublisher();
-        leaders = new LeaderMonitor(status::read, apply, seams.probe());
+        leaders = new LeaderMonitor(status::read, apply, environment.probe());
         watchdog = watchdog();
         loader = followerLoader();
         committedReads = new CommittedReads(load, apply.results()::execute, completer);
         requests = requests();
-        readProbe = new ReadProbe(state.core, requests, seams.clock(), watchdog.thresholdNanos());
+        readProbe = new ReadProbe(state.core, requests, environment.clock(), watchdog.thresholdNanos());
         pacer = pacer();
         lag = lagMonitor();
         condition = new ReplicaCondition(
@@ -162,7 +168,7 @@ final class AgentAssembly {
     }
 
     private boolean isBehindStalledDisk() {
-        Optional<Hosting> host = seams.hosting();
+        Optional<Hosting> host = environment.hosting();
         return host.isPresent()
                 && host.get().isDiskStalled()
                 && (state.core.role() != RaftRole.LEADER || pacer.isCrowdedOut());
@@ -170,7 +176,7 @@ final class AgentAssembly {
 
     private Requests requests() {
         return new Requests(
-                peers, apply, completer, budgets.pending(), leadership, state::appendedLevel, this::onNotice);
+                peers, apply, completer, budgets.pending(), leadership, state::appendedLevel, this::onCoreEvent);
     }
 
     private Pacer pacer() {
@@ -182,7 +188,7 @@ final class AgentAssembly {
                 state.replicated.failures().verdicts(),
                 requests,
                 budgets.unsynced(),
-                seams.clock(),
+                environment.clock(),
                 replica.wakeConsensus);
     }
 
@@ -194,23 +200,23 @@ final class AgentAssembly {
                 members,
                 readProbe,
                 state.quarantine,
-                seams.clock(),
+                environment.clock(),
                 LagLimits.of(parts.config()),
                 watchdog.thresholdNanos());
     }
 
-    private void onNotice(Notice notice) {
-        catchUp.onNotice(notice);
-        readProbe.onNotice(notice);
+    private void onCoreEvent(CoreEvent coreEvent) {
+        catchUp.onCoreEvent(coreEvent);
+        readProbe.onCoreEvent(coreEvent);
     }
 
     ConsensusAgent consensusAgent(FeatureAssembly assembled) {
         ConsensusMonitor monitor = monitor();
         ReadyDispatcher dispatcher = new ReadyDispatcher(
                 state.core,
-                seams.probe(),
+                environment.probe(),
                 ready -> {
-                    state.history.stamper().onReady(ready);
+                    state.history.headerWriter().onReady(ready);
                     assembled.verdicts.onReady(ready);
                 },
                 sender,
@@ -225,19 +231,20 @@ final class AgentAssembly {
         Features features = assembled.plugIn(dispatcher::step);
         MessageGate gate = new MessageGate(
                 state.core, features.messageFilters(), state.history.gate()::sharesHistory, catchUp, droppedFrames);
-        Cycle cycle = new Cycle(state.core, dispatcher, requests, features);
-        Upkeep upkeep = new Upkeep(state.core, cycle, requests, gate, features, monitor, pacer, watchSlots::isInUse);
+        FeatureContext context = new FeatureContext(state.core, dispatcher, requests, features);
+        SlowPath slowPath =
+                new SlowPath(state.core, context, requests, gate, features, monitor, pacer, watchSlots::isInUse);
         ConsensusAgent agent = new ConsensusAgent(
                 state.core,
-                seams.clock(),
+                environment.clock(),
                 budgets.inbox(),
                 parts.config().batching(),
                 dispatcher,
                 requests,
                 gate,
-                upkeep,
+                slowPath,
                 pacer);
-        seams.hosting().ifPresent(host -> host.whenChanged(agent::requestUpkeep));
+        environment.hosting().ifPresent(host -> host.whenChanged(agent::requestSlowPath));
         return agent;
     }
 
@@ -254,13 +261,13 @@ final class AgentAssembly {
 
     private MemberPublisher memberPublisher() {
         return new MemberPublisher(
-                seams.clock(), parts.config().heartbeatInterval().toNanos(), state.core);
+                environment.clock(), parts.config().heartbeatInterval().toNanos(), state.core);
     }
 
     private Watchdog watchdog() {
         return new Watchdog(
                 parts,
-                seams.clock(),
+                environment.clock(),
                 apply,
                 load,
                 snapshots,
@@ -288,7 +295,13 @@ final class AgentAssembly {
         Consumer<Input> report =
                 input -> replica.consensus.report(input); // may run the consensus agent on the log thread
         return new LogAgent(
-                parts.storage(), sender, report, seams.clock(), seams.probe(), budgets.unsynced(), freeSpace);
+                parts.storage(),
+                sender,
+                report,
+                environment.clock(),
+                environment.probe(),
+                budgets.unsynced(),
+                freeSpace);
     }
 
     private void freeSpaceForCommand() {
@@ -306,7 +319,7 @@ final class AgentAssembly {
         return new LoadAgent(
                 state.publisher,
                 parts.storage(),
-                seams.clock(),
+                environment.clock(),
                 snapshot,
                 corrupt,
                 state.commits,
@@ -323,14 +336,14 @@ final class AgentAssembly {
         };
         Storage target = replica.kind.snapshotTarget(parts.storage());
         SnapshotReceiver receiver =
-                new SnapshotReceiver(target, onStored, state.publisher, seams.clock(), seams.probe());
+                new SnapshotReceiver(target, onStored, state.publisher, environment.clock(), environment.probe());
         return new SnapshotAgent(
                 parts.storage(),
                 parts.config().snapshots().compress(),
                 replica::step,
                 state.publisher,
                 receiver,
-                seams.probe());
+                environment.probe());
     }
 
     private SnapshotService snapshotService() {
@@ -353,20 +366,20 @@ final class AgentAssembly {
                 load,
                 new OversizedSends(
                         state.core,
-                        seams.clock(),
+                        environment.clock(),
                         parts.config().electionTimeout().toNanos()),
                 leadership,
                 state.quarantine,
                 state.replicated::knownTerms,
                 state.publisher,
                 replica::step,
-                seams.hosting());
+                environment.hosting());
     }
 
     private LocalSnapshots localSnapshots() {
         SnapshotTrigger trigger = new SnapshotTrigger(
                 parts.config().snapshots(),
-                seams.clock(),
+                environment.clock(),
                 SnapshotTrigger.Kind.of(state.replicated.application()),
                 parts.self(),
                 state.publisher::newestBytes,
@@ -378,32 +391,33 @@ final class AgentAssembly {
 
     private ApplyAgent applyAgent(ApplyAgent.State applied) {
         CommittedEntries committed = new CommittedEntries(budgets.committed());
-        StateHome home = state.database
-                .map(durable ->
-                        durable.homeOf(applied, committed, () -> status.read().term(), rebuild, seams.probe()))
-                .orElseGet(() -> new Memory(applied, committed, rebuild, seams.probe()));
+        StateBackend backend = state.database
+                .map(durable -> durable.backendOf(
+                        applied, committed, () -> status.read().term(), rebuild, environment.probe()))
+                .orElseGet(() -> new Memory(applied, committed, rebuild, environment.probe()));
         Watches.Factory watches = ParkedReads.at(
-                new WatchPace(seams.clock(), budgets.watches()), new WatchPace(seams.clock(), budgets.wokenWatches()));
+                new WatchPace(environment.clock(), budgets.watches()),
+                new WatchPace(environment.clock(), budgets.wokenWatches()));
         ApplyPace pace = new ApplyPace(
-                seams.clock(),
+                environment.clock(),
                 parts.config().applyWindow().toNanos(),
                 state.replicated.application().appliesBatches(),
                 new LoadTrend(budgets.pending(), !parts.config().maxQueueDelay().isZero()),
-                seams.hosting().map(Hosting::applyTurns).orElse(null));
+                environment.hosting().map(Hosting::applyTurns).orElse(null));
         ApplyAgent agent = new ApplyAgent(
                 applied,
                 committed,
                 this::loadForApply,
                 completer,
                 budgets.pending(),
-                seams.probe(),
-                home,
+                environment.probe(),
+                backend,
                 watches,
                 pace);
-        agent.reads().slice(seams.clock(), new SlowQueries(parts.log()));
-        agent.reads().shorten(leadership, parts, seams, state.quarantine);
-        if (placement.isShared() || !home.hasTransactions()) {
-            agent.takeTurns(seams.clock());
+        agent.reads().slice(environment.clock(), new SlowQueries(parts.log()));
+        agent.reads().shorten(leadership, parts, environment, state.quarantine);
+        if (placement.isShared() || !backend.hasTransactions()) {
+            agent.takeTurns(environment.clock());
         }
         return agent;
     }

@@ -16,22 +16,22 @@ import io.balsa.raft.internal.feature.history.GroupStateCoordinator;
 import io.balsa.raft.internal.feature.history.LevelTrials;
 import io.balsa.raft.internal.feature.history.SkipKeeper;
 import io.balsa.raft.internal.feature.history.SplitMonitor;
-import io.balsa.raft.internal.feature.quiescence.HostTurns;
+import io.balsa.raft.internal.feature.quiescence.HostThrottle;
 import io.balsa.raft.internal.feature.quiescence.Quiescence;
 import io.balsa.raft.internal.feature.removal.RemovalMonitor;
 import io.balsa.raft.internal.feature.replacement.SnapshotDonor;
 import io.balsa.raft.internal.feature.replacement.SnapshotFetcher;
 import io.balsa.raft.internal.feature.selfmanaged.SelfManagement;
-import io.balsa.raft.internal.feature.time.Timekeeper;
+import io.balsa.raft.internal.feature.time.LogTimeAppender;
 import io.balsa.raft.internal.feature.verdict.VerdictKeeper;
-import io.balsa.raft.internal.feature.witness.FloorService;
-import io.balsa.raft.internal.feature.witness.LogKeeper;
+import io.balsa.raft.internal.feature.witness.RetentionReporter;
+import io.balsa.raft.internal.feature.witness.WitnessRetention;
 import io.balsa.raft.internal.runtime.agent.Hosting;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.agent.Oversize;
-import io.balsa.raft.internal.runtime.agent.Seams;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.Features;
 import io.balsa.raft.internal.runtime.consensus.MessageGate;
 import io.balsa.raft.internal.runtime.consensus.Peers;
@@ -58,18 +58,18 @@ final class FeatureAssembly {
     final RemovalMonitor removal;
     final DivergenceMonitor divergence;
     final VerdictKeeper verdicts;
-    final Departure departure;
+    final GracefulShutdown shutdown;
 
     private final StateAssembly state;
     private final AgentAssembly agents;
     private final NodeParts parts;
-    private final Seams seams;
+    private final NodeEnvironment environment;
     private final Placement placement;
     private final ReplicaKind kind;
     private final Runnable wakeConsensus;
 
     // These are set once, before any agent runs.
-    private @Nullable LogKeeper logKeeper; // null except on a witness
+    private @Nullable WitnessRetention retention; // null except on a witness
     private Optional<ProposalQueue> unforwarded = Optional.empty();
     private BooleanSupplier split = () -> false;
     /** Only a self-managed node reads join frames. */
@@ -79,7 +79,7 @@ final class FeatureAssembly {
         this.state = state;
         this.agents = agents;
         parts = replica.parts;
-        seams = replica.seams;
+        environment = replica.environment;
         placement = replica.placement;
         kind = replica.kind;
         wakeConsensus = replica.wakeConsensus;
@@ -87,34 +87,34 @@ final class FeatureAssembly {
         removal = new RemovalMonitor(state.core, agents.sender, parts.config());
         divergence = divergenceMonitor();
         verdicts = verdictKeeper();
-        departure = departure();
+        shutdown = shutdown();
     }
 
     /** Lists the features in the order in which they are called. {@link MessageGate} explains the order of the message filters. */
     Features plugIn(Consumer<Input> stepUnobserved) {
         Features features = new Features();
         SplitMonitor splitMonitor = plugInSplitMonitor(features);
-        features.duties().add(groupState);
+        features.tasks().add(groupState);
         features.messageFilters().addAll(List.of(groupState, state.history.gate(), removal));
-        departure.forwarder().ifPresent(features.messageFilters()::add);
+        shutdown.forwarder().ifPresent(features.messageFilters()::add);
         features.messageFilters().add(MessageGate.knownSenders(state.core));
         features.proposalFilters().addAll(List.of(groupState, agents.pacer));
         features.observers().add(state.history.gate());
         plugInSkips(features);
-        features.duties().add(verdicts);
+        features.tasks().add(verdicts);
         features.messageFilters().add(verdicts);
-        departure.timekeeper().ifPresent(timekeeper -> plugInTime(features, timekeeper));
+        shutdown.timeAppender().ifPresent(timeAppender -> plugInTime(features, timeAppender));
         plugInForwarding(features);
         features.proposalFilters().add(splitMonitor); // after the forwarded commands have joined the node's own
         SnapshotFetcher fetcher = snapshotFetcher();
         SnapshotDonor donor = snapshotDonor();
-        features.duties()
+        features.tasks()
                 .addAll(List.of(divergence, fetcher, donor, removal, agents.pacer, agents.lag, agents.readProbe));
         features.messageFilters().addAll(List.of(divergence, fetcher, donor));
-        List<Duty> periodic = new ArrayList<>(List.of(verdicts, divergence, fetcher, agents.pacer));
+        List<FeatureTask> periodic = new ArrayList<>(List.of(verdicts, divergence, fetcher, agents.pacer));
         periodic.addAll(plugInHandover(features));
         if (Oversize.threshold(parts.config()) != Oversize.NEVER) {
-            features.duties().add(agents.loader.oversizedSends());
+            features.tasks().add(agents.loader.oversizedSends());
             periodic.add(agents.loader.oversizedSends());
         }
         if (placement instanceof Placement.Hosted hosted) {
@@ -133,8 +133,14 @@ final class FeatureAssembly {
     private SplitMonitor plugInSplitMonitor(Features features) {
         Optional<Peers> configured = placement.isShared() ? Optional.empty() : Optional.of(agents.peers);
         SplitMonitor monitor = new SplitMonitor(
-                state.core, state.groupLog, state.history.probes(), parts, configured, agents.requests, seams.clock());
-        features.duties().add(monitor);
+                state.core,
+                state.groupLog,
+                state.history.probes(),
+                parts,
+                configured,
+                agents.requests,
+                environment.clock());
+        features.tasks().add(monitor);
         features.messageFilters().add(monitor);
         split = monitor::isSplit;
         return monitor;
@@ -150,15 +156,15 @@ final class FeatureAssembly {
                 agents.apply,
                 state.publisher,
                 agents::startCompaction,
-                seams.clock().nanoTime());
-        features.duties().add(keeper);
+                environment.clock().nanoTime());
+        features.tasks().add(keeper);
         features.proposalFilters().add(keeper);
     }
 
-    private List<Duty> plugInHandover(Features features) {
+    private List<FeatureTask> plugInHandover(Features features) {
         long timeoutNanos = parts.config().electionTimeout().toNanos();
         long thresholdNanos = agents.watchdog.thresholdNanos();
-        long nowNanos = seams.clock().nanoTime();
+        long nowNanos = environment.clock().nanoTime();
         Handover handover = new Handover(
                 state.core,
                 agents.condition,
@@ -169,18 +175,18 @@ final class FeatureAssembly {
                 nowNanos);
         SlowLeaderMonitor slow =
                 new SlowLeaderMonitor(state.core, parts, agents.apply, agents.lag, agents.pacer, handover, nowNanos);
-        state.history.stamper().announce(() -> readiness(slow), slow::load);
-        state.history.stamper().announceRestores(agents::isRestoring);
+        state.history.headerWriter().announce(() -> readiness(slow), slow::load);
+        state.history.headerWriter().announceRestores(agents::isRestoring);
         features.messageFilters().add(slow);
-        List<Duty> duties = List.of(slow, handover);
+        List<FeatureTask> tasks = List.of(slow, handover);
         if (parts.config().transferToPreferred()) {
             PreferredLeader preferred =
                     new PreferredLeader(state.core, handover, agents.lag, parts.log(), timeoutNanos, nowNanos);
             features.messageFilters().add(preferred);
-            duties = List.of(slow, preferred, handover);
+            tasks = List.of(slow, preferred, handover);
         }
-        features.duties().addAll(duties);
-        return duties;
+        features.tasks().addAll(tasks);
+        return tasks;
     }
 
     private VerdictKeeper verdictKeeper() {
@@ -197,27 +203,27 @@ final class FeatureAssembly {
                 wakeConsensus);
     }
 
-    private Timekeeper timekeeper() {
+    private LogTimeAppender timeAppender() {
         BooleanSupplier migrating = () -> groupState.isTryingMigration() || state.replicated.isChangingLevel();
         long finishNanos = NodeLifecycle.logTimeWaitNanos(parts.config());
-        return new Timekeeper(
+        return new LogTimeAppender(
                 state.core,
                 finishNanos,
                 state.groupLog,
                 state.replicated.time(),
-                seams.clock(),
+                environment.clock(),
                 agents.pacer,
                 migrating,
                 wakeConsensus);
     }
 
-    private static void plugInTime(Features features, Timekeeper timekeeper) {
-        features.duties().add(timekeeper);
-        features.proposalFilters().add(timekeeper);
-        features.proposalHooks().add(timekeeper);
+    private static void plugInTime(Features features, LogTimeAppender timeAppender) {
+        features.tasks().add(timeAppender);
+        features.proposalFilters().add(timeAppender);
+        features.proposalHooks().add(timeAppender);
     }
 
-    private Departure departure() {
+    private GracefulShutdown shutdown() {
         ForwardedIntake intake = new ForwardedIntake(
                 state.core,
                 parts.config(),
@@ -229,13 +235,13 @@ final class FeatureAssembly {
                 () -> state.core.role() == RaftRole.LEADER ? agents.lag.isStuck() : agents.watchdog.isApplyStalled(),
                 wakeConsensus);
         if (parts.config().forwardProposals()) {
-            unforwarded = Optional.of(new ProposalQueue(parts.config(), seams.clock(), agents.requests));
+            unforwarded = Optional.of(new ProposalQueue(parts.config(), environment.clock(), agents.requests));
         }
         Optional<Forwarder> forwarder = unforwarded.map(queue -> new Forwarder(
                 state.core,
-                seams.random().nextLong(),
+                environment.random().nextLong(),
                 parts.config(),
-                seams.clock(),
+                environment.clock(),
                 agents.sender,
                 agents.apply,
                 agents.requests,
@@ -244,11 +250,11 @@ final class FeatureAssembly {
                 agents.budgets.pending(),
                 queue));
         boolean waitsForSuccessor = parts.config().transferOnClose() && !placement.isShared();
-        return new Departure(
+        return new GracefulShutdown(
                 intake,
                 forwarder,
                 waitsForSuccessor ? Optional.of(new QuorumWatch(state.core)) : Optional.empty(),
-                state.replicated.time().isUsed() ? Optional.of(timekeeper()) : Optional.empty(),
+                state.replicated.time().isUsed() ? Optional.of(timeAppender()) : Optional.empty(),
                 verdicts,
                 wakeConsensus);
     }
@@ -258,10 +264,10 @@ final class FeatureAssembly {
      * set.
      */
     private void plugInForwarding(Features features) {
-        features.duties().add(departure.intake());
-        features.messageFilters().add(departure.intake());
-        departure.forwarder().ifPresent(forwarder -> {
-            features.duties().add(forwarder);
+        features.tasks().add(shutdown.intake());
+        features.messageFilters().add(shutdown.intake());
+        shutdown.forwarder().ifPresent(forwarder -> {
+            features.tasks().add(forwarder);
             features.observers().add(forwarder);
             features.proposalFilters().add(forwarder);
             agents.requests.offerRefusedTo(forwarder::reclaim);
@@ -270,19 +276,19 @@ final class FeatureAssembly {
                     (number, batch) -> !agents.readSlots.isCrowded() && forwarder.reclaimReads(number, batch));
         });
         // After the forwarder, so that no proposal is forwarded twice.
-        features.proposalFilters().add(departure.intake());
-        departure.quorum().ifPresent(watch -> {
+        features.proposalFilters().add(shutdown.intake());
+        shutdown.quorum().ifPresent(watch -> {
             features.observers().add(watch);
             features.messageFilters().add(watch);
         });
     }
 
-    private void plugInQuiescence(Features features, Hosting host, List<Duty> periodic, Consumer<Input> step) {
+    private void plugInQuiescence(Features features, Hosting host, List<FeatureTask> periodic, Consumer<Input> step) {
         BooleanSupplier obsolete = removal::isObsolete;
         BooleanSupplier leaseInUse = () -> agents.leadership.published() != null;
         Quiescence quiescence = new Quiescence(state.core, host, parts.config(), obsolete, leaseInUse, periodic, step);
-        HostTurns turns = new HostTurns(state.core, host, agents.loader, obsolete, step);
-        features.duties().addAll(List.of(removal.inquiries(), turns, quiescence));
+        HostThrottle turns = new HostThrottle(state.core, host, agents.loader, obsolete, step);
+        features.tasks().addAll(List.of(removal.inquiries(), turns, quiescence));
         features.observers().add(quiescence);
         // First in the list, so that the timers restart before a time entry is appended.
         features.proposalHooks().add(0, quiescence);
@@ -290,22 +296,22 @@ final class FeatureAssembly {
 
     private void plugInWitness(Features features) {
         if (kind == ReplicaKind.WITNESS) {
-            long nowNanos = seams.clock().nanoTime();
-            LogKeeper keeper = new LogKeeper(
+            long nowNanos = environment.clock().nanoTime();
+            WitnessRetention keeper = new WitnessRetention(
                     state.core, parts, agents.sender, agents.condition, agents::startCompaction, nowNanos);
-            logKeeper = keeper;
-            features.duties().add(keeper);
+            retention = keeper;
+            features.tasks().add(keeper);
             features.messageFilters().add(keeper);
         } else {
             long timeoutNanos = parts.config().electionTimeout().toNanos();
-            features.messageFilters().add(new FloorService(state.core, agents.sender, timeoutNanos));
+            features.messageFilters().add(new RetentionReporter(state.core, agents.sender, timeoutNanos));
         }
     }
 
     /** A witness has no state machine, so its own metrics use that meter. */
     void publishWitnessMetrics(StateMeter stateMeter) {
-        if (logKeeper != null) {
-            stateMeter.publish(logKeeper::visit, 0);
+        if (retention != null) {
+            stateMeter.publish(retention::visit, 0);
         }
     }
 
@@ -313,7 +319,7 @@ final class FeatureAssembly {
         SelfManagement management = new SelfManagement(
                 state.core,
                 parts,
-                seams,
+                environment,
                 state.groupLog,
                 state.history,
                 agents.peers,
@@ -321,7 +327,7 @@ final class FeatureAssembly {
                 removal::isObsolete,
                 divergence::divergences);
         // A learner that was removed during a partition learns of its removal only by asking.
-        features.duties().addAll(List.of(management, removal.inquiries()));
+        features.tasks().addAll(List.of(management, removal.inquiries()));
         features.messageFilters().add(management);
         joinFrames = (from, payload) -> {
             management.onFrame(from, payload);
@@ -350,7 +356,7 @@ final class FeatureAssembly {
                 agents.pacer,
                 trials,
                 parts.config(),
-                seams.clock());
+                environment.clock());
     }
 
     private Readiness readiness(SlowLeaderMonitor slowLeader) {
@@ -359,7 +365,10 @@ final class FeatureAssembly {
             return own;
         }
         Readiness placed = placement.readiness();
-        return placed == Readiness.READY && slowLeader.backsOff(seams.clock().nanoTime()) ? Readiness.DRAINING : placed;
+        return placed == Readiness.READY
+                        && slowLeader.backsOff(environment.clock().nanoTime())
+                ? Readiness.DRAINING
+                : placed;
     }
 
     private DivergenceMonitor divergenceMonitor() {
@@ -393,8 +402,8 @@ final class FeatureAssembly {
         }
 
         @Override
-        public void append(HashEpoch epoch, Cycle cycle) {
-            groupState.appendIfSettled(group -> group.withHashEpoch(epoch), cycle);
+        public void append(HashEpoch epoch, FeatureContext context) {
+            groupState.appendIfSettled(group -> group.withHashEpoch(epoch), context);
         }
     }
 

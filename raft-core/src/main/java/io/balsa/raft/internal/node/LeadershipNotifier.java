@@ -67,7 +67,7 @@ final class LeadershipNotifier implements Probe {
     @Override
     public void onDispatched(Ready ready) {
         long term = ready.role() == RaftRole.LEADER && !isWitness ? ready.term() : NO_TERM;
-        if (!ready.notices().isEmpty() && term != leadingTerm) { // every change of role comes with a notice
+        if (!ready.coreEvents().isEmpty() && term != leadingTerm) { // every change of role comes with a core event
             leadingTerm = term;
             subscribers.forEach(Subscriber::schedule);
         }

@@ -16,9 +16,9 @@ import io.balsa.raft.event.NodeEvent;
 import io.balsa.raft.event.ProblemEvent;
 import io.balsa.raft.internal.runtime.agent.Agent;
 import io.balsa.raft.internal.runtime.agent.Hosting;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.agent.Probe;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.runtime.agent.Startup;
 import io.balsa.raft.internal.runtime.consensus.LearnerLinks;
 import io.balsa.raft.internal.runtime.health.AddressReport;
@@ -69,7 +69,7 @@ final class NodeLifecycle {
 
     private final NodeParts parts;
     private final Application application;
-    private final Seams seams;
+    private final NodeEnvironment environment;
     private final ReplicaKind kind;
     private final SupportedLevels levels;
     private final EventEmitter events;
@@ -91,7 +91,7 @@ final class NodeLifecycle {
     NodeLifecycle(
             NodeParts parts,
             Application application,
-            Seams seams,
+            NodeEnvironment environment,
             ReplicaKind kind,
             SupportedLevels levels,
             Meter meter,
@@ -103,24 +103,24 @@ final class NodeLifecycle {
         StateMeter own = isWitness() ? new StateMeter() : NO_STATE_METRICS;
         stateMeter = application.as(Measured.class).map(Measured::stateMeter).orElse(own);
         this.events = parts.events();
-        this.phaseSinceNanos = seams.clock().nanoTime();
-        this.eventProbe = new EventProbe(parts.events(), seams.clock());
+        this.phaseSinceNanos = environment.clock().nanoTime();
+        this.eventProbe = new EventProbe(parts.events(), environment.clock());
         Supplier<ClientDirectory> clients = () -> new ClientDirectory(
                 parts.self(),
                 parts.transport(),
                 () -> state == State.RUNNING && !hasStopped() ? ClientDirectory.membersOf(status()) : List.of(),
                 () -> LearnerLinks.onDemand(status().membership(), parts.self()));
-        this.placement = Placement.of(parts, seams.hosting(), clients);
+        this.placement = Placement.of(parts, environment.hosting(), clients);
         this.leadership = leadership;
         this.recorder = new FlightRecorderProbe(parts.self());
         boolean counts = parts.options().counts();
-        this.seams = seams.withProbe(new NodeProbe(
-                seams.probe(),
+        this.environment = environment.withProbe(new NodeProbe(
+                environment.probe(),
                 counts ? meter : Probe.NONE,
                 counts ? recorder : Probe.NONE,
                 eventProbe,
                 leadership,
-                seams.hosting().map(Hosting::appliedEntries).orElse(null)));
+                environment.hosting().map(Hosting::appliedEntries).orElse(null)));
     }
 
     // --- start ---
@@ -139,7 +139,7 @@ final class NodeLifecycle {
     }
 
     private long drawStoreId() {
-        return kind.storeId(seams.random().nextLong());
+        return kind.storeId(environment.random().nextLong());
     }
 
     boolean isWitness() {
@@ -148,7 +148,7 @@ final class NodeLifecycle {
 
     private void open(Levels lowest) {
         synchronized (lock) {
-            phaseSinceNanos = seams.clock().nanoTime();
+            phaseSinceNanos = environment.clock().nanoTime();
             if (events.emits(EventLevel.INFO)) {
                 events.emit(
                         new NodeEvent.Starting(events.origin(), parts.config().toMap()));
@@ -161,14 +161,14 @@ final class NodeLifecycle {
                 parts.transport().bind();
                 long storeId = stagedStoreId != 0 ? stagedStoreId : drawStoreId();
                 NodeIdentity identity = new NodeIdentity(parts.cluster(), parts.self(), storeId);
-                RunningNode.Opened opened =
-                        ReplicaAssembly.open(parts, application, seams, placement, kind, identity, levels, lowest);
+                RunningNode.Opened opened = ReplicaAssembly.open(
+                        parts, application, environment, placement, kind, identity, levels, lowest);
                 node = opened.node();
                 StoredState stored = opened.stored();
                 parts.transport().start(stored.identity(), placement.receiverFor(node.receiver()));
                 logStart(stored, node);
                 running = node;
-                node.agents().run(seams.scheduler(), this::onFailure, this::onEnd);
+                node.agents().run(environment.scheduler(), this::onFailure, this::onEnd);
                 node.state().witnessMetrics().accept(stateMeter);
                 stateMeter.open();
                 // Set only after run, because until then there may be no agent to answer requests.
@@ -291,7 +291,7 @@ final class NodeLifecycle {
             State before = state;
             RunningNode node = running;
             if (before == State.RUNNING) {
-                phaseSinceNanos = seams.clock().nanoTime();
+                phaseSinceNanos = environment.clock().nanoTime();
                 events.emit(new NodeEvent.Stopping(events.origin()));
                 if (node != null && failure.get() == null && !halted) {
                     transferOnClose(node);
@@ -320,7 +320,7 @@ final class NodeLifecycle {
     }
 
     private Duration phaseDuration() {
-        return Duration.ofNanos(seams.clock().nanoTime() - phaseSinceNanos);
+        return Duration.ofNanos(environment.clock().nanoTime() - phaseSinceNanos);
     }
 
     /**
@@ -331,12 +331,12 @@ final class NodeLifecycle {
         if (!parts.config().transferOnClose()) {
             return;
         }
-        Departure departure = node.departure();
+        GracefulShutdown shutdown = node.shutdown();
         long deadlineNanos =
-                seams.clock().nanoTime() + parts.config().closeTimeout().toNanos() / 2;
-        CompletableFuture<Void> own = departure.finishOwnCommands();
+                environment.clock().nanoTime() + parts.config().closeTimeout().toNanos() / 2;
+        CompletableFuture<Void> own = shutdown.finishOwnCommands();
         if (node.status().role() == RaftRole.CANDIDATE) { // it may win, and would then leave without a transfer
-            long votesNanos = seams.clock().nanoTime()
+            long votesNanos = environment.clock().nanoTime()
                     + 2 * parts.config().heartbeatInterval().toNanos();
             var _ = await(
                     "await the end of its election",
@@ -345,7 +345,7 @@ final class NodeLifecycle {
         }
         RaftStatus now = node.status();
         if (now.isLeader() && !now.membership().voters().equals(Set.of(parts.self()))) {
-            CompletableFuture<Void> alone = departure.whenQuorumIsLost();
+            CompletableFuture<Void> alone = shutdown.whenQuorumIsLost();
             CompletableFuture<NodeId> transfer = node.admin().consensus().transferBeforeClose();
             Object successor = await("transfer leadership", CompletableFuture.anyOf(transfer, alone), deadlineNanos);
             if (successor != null) {
@@ -357,33 +357,33 @@ final class NodeLifecycle {
         }
         var _ = await(
                 "finish the forwarded commands",
-                CompletableFuture.allOf(own, departure.finishPeersCommands()),
+                CompletableFuture.allOf(own, shutdown.finishPeersCommands()),
                 deadlineNanos);
     }
 
     /** Waits briefly for the commit, because a transport drops its queue when it closes. A host's transport outlives its groups. */
     private void recordTimeOnClose(RunningNode node) {
         CompletableFuture<Void> recorded = finishLogTime();
-        if (!recorded.isDone() && seams.scheduler().runsInBackground()) {
+        if (!recorded.isDone() && environment.scheduler().runsInBackground()) {
             var _ = await(
                     "record the log time",
-                    CompletableFuture.anyOf(recorded, node.departure().whenQuorumIsLost()),
-                    seams.clock().nanoTime() + logTimeWaitNanos(parts.config()));
+                    CompletableFuture.anyOf(recorded, node.shutdown().whenQuorumIsLost()),
+                    environment.clock().nanoTime() + logTimeWaitNanos(parts.config()));
         }
     }
 
     private void awaitVerdictsOnClose(RunningNode node) {
-        CompletableFuture<Void> finished = node.departure().finishVerdicts();
-        if (!finished.isDone() && seams.scheduler().runsInBackground()) {
+        CompletableFuture<Void> finished = node.shutdown().finishVerdicts();
+        if (!finished.isDone() && environment.scheduler().runsInBackground()) {
             long waitNanos = parts.config().closeTimeout().toNanos() / 2;
-            var _ = await("wait for verdicts", finished, seams.clock().nanoTime() + waitNanos);
+            var _ = await("wait for verdicts", finished, environment.clock().nanoTime() + waitNanos);
         }
     }
 
     /** Returns null if the step fails or is late. */
     private @Nullable Object await(String step, CompletableFuture<?> future, long deadlineNanos) {
         try {
-            return future.get(deadlineNanos - seams.clock().nanoTime(), TimeUnit.NANOSECONDS);
+            return future.get(deadlineNanos - environment.clock().nanoTime(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
             parts.log().info("could not {}: {}", step, e.toString());
         } catch (InterruptedException _) {
@@ -398,12 +398,14 @@ final class NodeLifecycle {
     }
 
     CompletableFuture<Void> finishLogTime() {
-        return status().isLeader() ? whileRunning(Departure::finishLogTime) : CompletableFuture.completedFuture(null);
+        return status().isLeader()
+                ? whileRunning(GracefulShutdown::finishLogTime)
+                : CompletableFuture.completedFuture(null);
     }
 
-    CompletableFuture<Void> whileRunning(Function<Departure, CompletableFuture<Void>> step) {
+    CompletableFuture<Void> whileRunning(Function<GracefulShutdown, CompletableFuture<Void>> step) {
         RunningNode node = running;
-        return node == null || hasStopped() ? CompletableFuture.completedFuture(null) : step.apply(node.departure());
+        return node == null || hasStopped() ? CompletableFuture.completedFuture(null) : step.apply(node.shutdown());
     }
 
     CompletableFuture<Void> terminated() {

@@ -15,13 +15,13 @@ import io.balsa.raft.internal.runtime.request.NodeSessionChannel;
 import io.balsa.raft.internal.runtime.request.Proposal;
 import io.balsa.raft.internal.shared.access.Completion;
 import io.balsa.raft.internal.shared.access.DeferredWakeups;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.access.WatchDigest;
-import io.balsa.raft.internal.shared.support.Patience;
+import io.balsa.raft.internal.shared.support.ClientDeadline;
+import io.balsa.raft.internal.shared.support.CurrentCaller;
 import io.balsa.raft.internal.shared.support.PollingWatch;
 import io.balsa.raft.internal.shared.support.RelayFuture;
 import io.balsa.raft.internal.shared.support.SessionQueues;
-import io.balsa.raft.internal.shared.support.WrappedCalls;
 import io.balsa.raft.storage.EntryKind;
 import java.time.Duration;
 import java.util.Objects;
@@ -53,21 +53,21 @@ record NodeRequests(
 
     SessionChannel sessions() {
         return new NodeSessionChannel(parts.loader(), request -> {
-            WrappedCalls.onSessionRequest(sessionQueues);
-            Patience patience = WrappedCalls.remotePatience();
-            Proposal proposal = patience != null
-                    ? remote(request, patience)
+            CurrentCaller.onSessionRequest(sessionQueues);
+            ClientDeadline clientDeadline = CurrentCaller.remotePatience();
+            Proposal proposal = clientDeadline != null
+                    ? remote(request, clientDeadline)
                     : new Proposal(EntryKind.SESSION, request, completion.forCaller());
             return map(admission.submit(proposal, null), Applied::result);
         });
     }
 
-    CompletableFuture<byte[]> proposeRemote(byte[] request, Patience patience, DeferredWakeups wakeups) {
-        return map(admission.submit(remote(request, patience), wakeups), Applied::result);
+    CompletableFuture<byte[]> proposeRemote(byte[] request, ClientDeadline clientDeadline, DeferredWakeups wakeups) {
+        return map(admission.submit(remote(request, clientDeadline), wakeups), Applied::result);
     }
 
-    private Proposal remote(byte[] request, Patience patience) {
-        return Proposal.remote(request, patience, clock.nanoTime());
+    private Proposal remote(byte[] request, ClientDeadline clientDeadline) {
+        return Proposal.remote(request, clientDeadline, clock.nanoTime());
     }
 
     CompletableFuture<OptionalLong> sessionExpiry(long session) {
@@ -87,7 +87,7 @@ record NodeRequests(
     CompletableFuture<byte[]> query(ReadPolicy policy, long minIndex, byte[] query) {
         byte[] copy = Objects.requireNonNull(query, "query").clone();
         QueryHandler handler = queryHandler();
-        WrappedCalls.onQuery(query);
+        CurrentCaller.onQuery(query);
         return submitRead(
                 Objects.requireNonNull(policy, "policy"),
                 minIndex,
@@ -141,7 +141,7 @@ record NodeRequests(
                 return query -> Application.answerInRead(queryHandler(), query);
             }
             boolean timed = node.state().replicated().time().isUsed();
-            throw new UnsupportedOperationException(NodeDoor.NO_QUERY_HANDLER + (timed ? "" : " (and is not timed)"));
+            throw new UnsupportedOperationException(NodeAccess.NO_QUERY_HANDLER + (timed ? "" : " (and is not timed)"));
         }
         return handler;
     }

@@ -32,8 +32,8 @@ import io.balsa.raft.internal.core.Input;
 import io.balsa.raft.internal.feature.history.GroupStateCoordinator;
 import io.balsa.raft.internal.runtime.agent.Clock;
 import io.balsa.raft.internal.runtime.agent.Hosting;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.runtime.health.NewAddresses;
 import io.balsa.raft.internal.runtime.health.TransportChecks;
 import io.balsa.raft.internal.runtime.machine.Application;
@@ -43,9 +43,9 @@ import io.balsa.raft.internal.runtime.request.ReadIndexFuture;
 import io.balsa.raft.internal.runtime.telemetry.Meter;
 import io.balsa.raft.internal.shared.access.Completion;
 import io.balsa.raft.internal.shared.access.Durations;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
+import io.balsa.raft.internal.shared.support.CurrentCaller;
 import io.balsa.raft.internal.shared.support.SessionQueues;
-import io.balsa.raft.internal.shared.support.WrappedCalls;
 import io.balsa.raft.internal.shared.version.LibraryVersions;
 import io.balsa.raft.metrics.RaftMetrics;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -63,7 +63,7 @@ import java.util.function.Supplier;
  * Implements {@link RaftNode}. It turns each call into a request for {@link NodeRequests}, {@link Admission}, {@link NodeLifecycle} or {@link NodeReports}, and has
  * no state of its own. Thread-safe.
  */
-public final class NodeRuntime extends NodeDoor.Owner implements RaftNode {
+public final class NodeRuntime extends NodeAccess.Owner implements RaftNode {
 
     private final NodeParts parts;
     private final Meter meter;
@@ -72,32 +72,33 @@ public final class NodeRuntime extends NodeDoor.Owner implements RaftNode {
     private final Admission admission;
     private final NodeReports reports;
     private final NodeRequests requests;
-    private final NodeDoor door;
+    private final NodeAccess access;
 
     /** A node that does nothing before {@link #start}. */
-    public NodeRuntime(NodeParts parts, Seams seams, SupportedLevels declared) {
+    public NodeRuntime(NodeParts parts, NodeEnvironment environment, SupportedLevels declared) {
         super(parts.loader());
         LibraryVersions.requireSame(NodeRuntime.class); // the simulator uses no builder
         Application application = new Application(parts.stateMachine());
         ReplicaKind kind = ReplicaKind.of(application);
         SupportedLevels levels = kind.levels(declared);
         this.parts = parts;
-        Clock clock = seams.clock();
+        Clock clock = environment.clock();
         meter = new Meter(clock);
         leadership = new LeadershipNotifier(parts.self(), kind == ReplicaKind.WITNESS, parts.loader());
-        lifecycle = new NodeLifecycle(parts, application, seams, kind, levels, meter, leadership);
+        lifecycle = new NodeLifecycle(parts, application, environment, kind, levels, meter, leadership);
         admission = new Admission(parts, clock, lifecycle, meter);
         reports = new NodeReports(parts, levels, lifecycle, meter);
-        SessionQueues sessionQueues = seams.hosting()
+        SessionQueues sessionQueues = environment
+                .hosting()
                 .map(Hosting::sessionQueues)
-                .orElseGet(() -> new SessionQueues(parts.config().maxQueueDelay(), seams.clock()::nanoTime));
+                .orElseGet(() -> new SessionQueues(parts.config().maxQueueDelay(), environment.clock()::nanoTime));
         requests = new NodeRequests(parts, clock, lifecycle, admission, sessionQueues, Completion.ON_EXECUTOR);
-        door = new OwnDoor(requests.direct(), reports);
+        access = new DirectAccess(requests.direct(), reports);
     }
 
     @Override
-    protected NodeDoor door() {
-        return door;
+    protected NodeAccess access() {
+        return access;
     }
 
     // --- lifecycle ---
@@ -158,12 +159,12 @@ public final class NodeRuntime extends NodeDoor.Owner implements RaftNode {
 
     /** Stops forwarding, ahead of the transfers of a closing host. The future completes when the commands in flight have outcomes. */
     public CompletableFuture<Void> finishOwnCommands() {
-        return lifecycle.whileRunning(Departure::finishOwnCommands);
+        return lifecycle.whileRunning(GracefulShutdown::finishOwnCommands);
     }
 
     /** Refuses forwarded commands, after the transfers of a closing host. The future completes when all have their replies. */
     public CompletableFuture<Void> finishPeersCommands() {
-        return lifecycle.whileRunning(Departure::finishPeersCommands);
+        return lifecycle.whileRunning(GracefulShutdown::finishPeersCommands);
     }
 
     /** How long a closing leader waits for the commit of its last time entry. */
@@ -178,7 +179,7 @@ public final class NodeRuntime extends NodeDoor.Owner implements RaftNode {
 
     /** Lets a replica that is about to stop vouch for the terms that it has led. The future completes within two election timeouts. */
     public CompletableFuture<Void> finishVerdicts() {
-        return lifecycle.whileRunning(Departure::finishVerdicts);
+        return lifecycle.whileRunning(GracefulShutdown::finishVerdicts);
     }
 
     /** Asks the agents to stop, without waiting. The node must still be closed. */
@@ -400,7 +401,7 @@ public final class NodeRuntime extends NodeDoor.Owner implements RaftNode {
 
     @Override
     public NodeIdentity identity() {
-        WrappedCalls.onIdentity(door); // the one call that every wrapper forwards unchanged
+        CurrentCaller.onIdentity(access); // the one call that every wrapper forwards unchanged
         return lifecycle.identity();
     }
 
@@ -438,15 +439,15 @@ public final class NodeRuntime extends NodeDoor.Owner implements RaftNode {
     @Override
     public Optional<Levels> levels() {
         RunningNode node = lifecycle.running();
-        return node == null || (node.history().stamper().historyId().isEmpty() && status().commitIndex() == 0)
+        return node == null || (node.history().headerWriter().historyId().isEmpty() && status().commitIndex() == 0)
                 ? Optional.empty()
-                : node.history().stamper().levels();
+                : node.history().headerWriter().levels();
     }
 
     @Override
     public Optional<String> historyId() {
         RunningNode node = lifecycle.running();
-        return node == null ? Optional.empty() : node.history().stamper().historyId();
+        return node == null ? Optional.empty() : node.history().headerWriter().historyId();
     }
 
     @Override

@@ -13,8 +13,8 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.event.EventLogger;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.runtime.health.NewAddresses;
 import io.balsa.raft.internal.runtime.health.TransportChecks;
 import io.balsa.raft.internal.runtime.machine.NoApplication;
@@ -73,10 +73,10 @@ public final class NodeSpec {
 
     /** Makes a node with threads of its own. */
     public NodeRuntime build() {
-        return build(self -> Seams.production(self, config.idleStrategy()));
+        return build(self -> NodeEnvironment.production(self, config.idleStrategy()));
     }
 
-    private NodeRuntime build(Function<NodeId, Seams> seams) {
+    private NodeRuntime build(Function<NodeId, NodeEnvironment> environment) {
         List<String> problems = new ArrayList<>();
         SettingChecks.present(problems, "cluster", cluster);
         SettingChecks.present(problems, "id", id);
@@ -107,7 +107,7 @@ public final class NodeSpec {
             NodeParts parts = new NodeParts(
                     cluster, id, founding, machine, storage, transport, fitted, callbackExecutor, events, options());
             TransportChecks.warnOfLoweredSizes(parts, config);
-            return new NodeRuntime(parts, seams.apply(id), levels);
+            return new NodeRuntime(parts, environment.apply(id), levels);
         } catch (Throwable e) {
             events.close(); // each logger already has a thread
             throw e;
@@ -144,7 +144,7 @@ public final class NodeSpec {
     }
 
     /** Makes a replica of a {@link RaftHost}, which joins unless it is among the initial members. */
-    public NodeRuntime buildHosted(Membership initial, Seams seams) {
+    public NodeRuntime buildHosted(Membership initial, NodeEnvironment environment) {
         if (selfManaged.isPresent()) {
             throw new IllegalArgumentException(
                     "selfManaged is not available on a RaftHost; place its groups with the host's tools");
@@ -154,14 +154,14 @@ public final class NodeSpec {
                     "witness is not available on a RaftHost, which treats all voters alike; run a full replica");
         }
         if (stateMachine != null) {
-            seams.hosting().orElseThrow().claim(stateMachine);
+            environment.hosting().orElseThrow().claim(stateMachine);
         }
         voters.clear();
         learners.clear();
         initial.members().forEach((member, details) -> (initial.isVoter(member) ? voters : learners).add(details));
         joins = id != null && !initial.contains(id);
         explicitBootstrap = Objects.requireNonNullElse(explicitBootstrap, false);
-        return build(_ -> seams);
+        return build(_ -> environment);
     }
 
     /** For a hosted replica that could not be built: the application does not get this builder back. */

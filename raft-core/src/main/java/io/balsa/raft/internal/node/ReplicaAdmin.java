@@ -28,19 +28,19 @@ record ReplicaAdmin(
 
     CompletableFuture<SkipOutcome> skip(long index, boolean isForced) {
         CompletableFuture<SkipOutcome> future = verdicts.skip(index, isForced);
-        consensus.requestUpkeep();
+        consensus.requestSlowPath();
         return future;
     }
 
     CompletableFuture<Boolean> retire() {
         CompletableFuture<Boolean> future = removal.retire();
-        consensus.requestUpkeep();
+        consensus.requestSlowPath();
         return future;
     }
 
     <T> CompletableFuture<T> askGroupState(Function<GroupStateCoordinator, CompletableFuture<T>> request) {
         CompletableFuture<T> future = request.apply(groupState);
-        consensus.requestUpkeep();
+        consensus.requestSlowPath();
         return future;
     }
 }

@@ -7,8 +7,8 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.internal.core.Input;
 import io.balsa.raft.internal.feature.witness.WitnessHealth;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.runtime.apply.Database;
 import io.balsa.raft.internal.runtime.consensus.ConsensusAgent;
 import io.balsa.raft.internal.runtime.health.HealthCheck;
@@ -31,10 +31,10 @@ final class ReplicaAssembly {
 
     final NodeParts parts;
     final Application application;
-    final Seams seams;
+    final NodeEnvironment environment;
     final Placement placement;
     final ReplicaKind kind;
-    final Runnable wakeConsensus = this::requestUpkeep; // shared, because a host has thousands of replicas
+    final Runnable wakeConsensus = this::requestSlowPath; // shared, because a host has thousands of replicas
 
     final StateAssembly state;
     final AgentAssembly agents;
@@ -45,7 +45,7 @@ final class ReplicaAssembly {
     static RunningNode.Opened open(
             NodeParts parts,
             Application application,
-            Seams seams,
+            NodeEnvironment environment,
             Placement placement,
             ReplicaKind kind,
             NodeIdentity identity,
@@ -64,7 +64,7 @@ final class ReplicaAssembly {
             ReplicaAssembly replica = new ReplicaAssembly(
                     parts,
                     application,
-                    seams,
+                    environment,
                     placement,
                     kind,
                     new Recovered(stored, isNewStore, database),
@@ -102,7 +102,7 @@ final class ReplicaAssembly {
     private ReplicaAssembly(
             NodeParts parts,
             Application application,
-            Seams seams,
+            NodeEnvironment environment,
             Placement placement,
             ReplicaKind kind,
             Recovered disk,
@@ -110,10 +110,10 @@ final class ReplicaAssembly {
             Levels lowest) {
         this.parts = parts;
         this.application = application;
-        this.seams = seams;
+        this.environment = environment;
         this.placement = placement;
         this.kind = kind;
-        if (seams.hosting().isEmpty()) { // a host checks the list before it creates the group
+        if (environment.hosting().isEmpty()) { // a host checks the list before it creates the group
             Bootstrap.checkNewAddresses(disk.stored(), parts);
         }
         Bootstrap bootstrap = Bootstrap.of(disk.stored(), parts, levels);
@@ -156,7 +156,7 @@ final class ReplicaAssembly {
                         features.divergence,
                         features::publishWitnessMetrics),
                 state.history,
-                features.departure,
+                features.shutdown,
                 replicaAgents(),
                 new ReplicaReceiver(
                         parts.self(),
@@ -177,7 +177,7 @@ final class ReplicaAssembly {
                 state.replicated.failures().verdicts(),
                 agents.watchdog,
                 agents.diskSpace,
-                features.departure.forwarder(),
+                features.shutdown.forwarder(),
                 features::queueDelayNanos);
     }
 
@@ -201,11 +201,11 @@ final class ReplicaAssembly {
                 state.restorer,
                 agents.snapshotService,
                 agents.committedReads,
-                features.departure.intake(),
+                features.shutdown.intake(),
                 state.database);
         return new ReplicaAgents(
                 parts,
-                seams.clock(),
+                environment.clock(),
                 agents.peers,
                 consensus,
                 agents.log,
@@ -240,7 +240,7 @@ final class ReplicaAssembly {
         consensus.put(input);
     }
 
-    private void requestUpkeep() {
-        consensus.requestUpkeep();
+    private void requestSlowPath() {
+        consensus.requestSlowPath();
     }
 }

@@ -26,7 +26,7 @@ public record RunningNode(
         ReplicaHealth health,
         State state,
         HistoryParts history,
-        Departure departure,
+        GracefulShutdown shutdown,
         ReplicaAgents agents,
         Transport.Receiver receiver) {
 

@@ -13,17 +13,17 @@ import io.balsa.raft.internal.feature.history.BootstrapGuard;
 import io.balsa.raft.internal.feature.history.BootstrapHealth;
 import io.balsa.raft.internal.feature.history.FirstEntries;
 import io.balsa.raft.internal.feature.history.GroupLog;
+import io.balsa.raft.internal.feature.history.HeaderWriter;
 import io.balsa.raft.internal.feature.history.HistoryGate;
 import io.balsa.raft.internal.feature.history.HistoryHealth;
 import io.balsa.raft.internal.feature.history.HistoryParts;
 import io.balsa.raft.internal.feature.history.HistoryProbes;
 import io.balsa.raft.internal.feature.history.PeerLinks;
-import io.balsa.raft.internal.feature.history.Stamper;
 import io.balsa.raft.internal.feature.verdict.VerdictLog;
 import io.balsa.raft.internal.runtime.agent.Clock;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeLog;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.runtime.agent.StoreMark;
 import io.balsa.raft.internal.runtime.apply.Database;
 import io.balsa.raft.internal.runtime.apply.Restorer;
@@ -56,7 +56,7 @@ final class StateAssembly {
 
     private final ReplicaAssembly replica;
     private final NodeParts parts;
-    private final Seams seams;
+    private final NodeEnvironment environment;
     private final Placement placement;
 
     StateAssembly(
@@ -67,7 +67,7 @@ final class StateAssembly {
             Levels lowest) {
         this.replica = replica;
         parts = replica.parts;
-        seams = replica.seams;
+        environment = replica.environment;
         placement = replica.placement;
         database = disk.database();
         identity = disk.stored().identity();
@@ -90,7 +90,7 @@ final class StateAssembly {
     }
 
     private HistoryParts historyParts(Bootstrap bootstrap, FirstEntries firstEntries, SupportedLevels levels) {
-        Clock clock = seams.clock();
+        Clock clock = environment.clock();
         NodeLog nodeLog = parts.log();
         long timeoutNanos = parts.config().electionTimeout().toNanos();
         Membership initial =
@@ -101,15 +101,15 @@ final class StateAssembly {
         IdentityRules rules = new IdentityRules(
                 core, groupLog, evidence, initial.voters(), parts.options().explicitBootstrap(), timeoutNanos);
         PeerLinks links = new PeerLinks(core, clock, timeoutNanos, levels.maxLibrary());
-        Stamper stamper = new Stamper(core, groupLog, rules, links, levels);
-        HistoryProbes probes = new HistoryProbes(core, rules, links, stamper, parts.transport(), clock.nanoTime());
+        HeaderWriter headerWriter = new HeaderWriter(core, groupLog, rules, links, levels);
+        HistoryProbes probes = new HistoryProbes(core, rules, links, headerWriter, parts.transport(), clock.nanoTime());
         HistoryHealth health = new HistoryHealth(core, nodeLog, clock, timeoutNanos);
         return new HistoryParts(
                 rules,
                 links,
-                stamper,
+                headerWriter,
                 probes,
-                new HistoryGate(core, groupLog, rules, links, stamper, probes, health),
+                new HistoryGate(core, groupLog, rules, links, headerWriter, probes, health),
                 new BootstrapGuard(core, groupLog, rules, firstEntries, probes, clock),
                 new BootstrapHealth(
                         core,
@@ -138,8 +138,8 @@ final class StateAssembly {
                 parts.self(),
                 CoreTuning.of(parts.config(), replica.kind, placement.isShared(), parts.transport()),
                 stored,
-                seams.random(),
-                seams.clock().nanoTime(),
+                environment.random(),
+                environment.clock().nanoTime(),
                 bootstrapping);
         database.flatMap(Database::resumable)
                 .ifPresent(saved ->
@@ -153,12 +153,12 @@ final class StateAssembly {
         CommitRecord stored = parts.storage().commitRecord();
         core.recall(stored, isNewStore);
         core.step(new Input.InitialStores(groupLog.initialStores()));
-        return new CommitRecorder(parts.storage(), seams.hosting(), core, stored);
+        return new CommitRecorder(parts.storage(), environment.hosting(), core, stored);
     }
 
     /** The time serves as the first incarnation id, because it differs from the ids of earlier incarnations. */
     private Quarantine quarantine() {
-        return new Quarantine(seams.clock().nanoTime());
+        return new Quarantine(environment.clock().nanoTime());
     }
 
     private ReplicatedState replicatedState(SupportedLevels levels) {
@@ -172,7 +172,7 @@ final class StateAssembly {
                         replica.wakeConsensus),
                 levels,
                 parts.options().sessionLimits());
-        state.failures().whenThrown(seams.probe()::onThrown);
+        state.failures().whenThrown(environment.probe()::onThrown);
         state.time().warnTo(warning -> parts.log().warn("{}", warning));
         state.failures()
                 .whenWritesAreKept(() -> parts.log()

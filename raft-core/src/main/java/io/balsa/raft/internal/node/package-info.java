@@ -31,7 +31,7 @@
  *       <td>refused; a repeated change replaces its oldest attempt</td></tr>
  *   <tr><td>leadership transfers</td><td>one, plus one cycle's arrivals</td><td>refused</td></tr>
  *   <tr><td>feature requests, such as activations</td><td>64</td><td>refused</td></tr>
- *   <tr><td>greetings and their answers; requests to join</td><td>256; 64</td><td>dropped; the sender repeats</td></tr>
+ *   <tr><td>join probes and their answers; requests to join</td><td>256; 64</td><td>dropped; the sender repeats</td></tr>
  *   <tr><td>results from other agents</td><td>one per request</td><td>never full</td></tr>
  * </table>
  *

@@ -45,7 +45,7 @@ class ClockOriginTest {
             server.sync();
             String when = (server.nowNanos() - origin) + " ns: ";
             server.takeSent().forEach(message -> events.add(when + GoldenText.of(message)));
-            server.takeNotices().forEach(notice -> events.add(when + GoldenText.of(notice)));
+            server.takeCoreEvents().forEach(notice -> events.add(when + GoldenText.of(notice)));
         }
         assertThat(server.core().role()).isEqualTo(RaftRole.CANDIDATE);
         return events;

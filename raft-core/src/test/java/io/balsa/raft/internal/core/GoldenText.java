@@ -45,9 +45,9 @@ final class GoldenText {
         return message.from() + "->" + message.to() + " " + formatter.text + " term=" + message.term();
     }
 
-    static String of(Notice notice) {
+    static String of(CoreEvent coreEvent) {
         GoldenText formatter = new GoldenText();
-        formatter.format(notice);
+        formatter.format(coreEvent);
         return formatter.text;
     }
 
@@ -151,28 +151,29 @@ final class GoldenText {
         text = "ReadRequest"; // omits the random id
     }
 
-    private void format(Notice notice) {
-        switch (notice) {
-            case Notice.Appended appended ->
+    private void format(CoreEvent coreEvent) {
+        switch (coreEvent) {
+            case CoreEvent.Appended appended ->
                 text = "appends " + appended.count() + " at " + appended.firstIndex() + "/" + appended.term();
-            case Notice.ProposalsRefused refused -> text = "refuses proposals: " + refused.reason();
-            case Notice.ReadReady ready -> text = "serves read " + ready.read() + " at " + ready.index();
-            case Notice.ReadFailed failed -> text = "fails read " + failed.read() + ": " + failed.reason();
-            case Notice.RoleChanged changed ->
+            case CoreEvent.ProposalsRefused refused -> text = "refuses proposals: " + refused.reason();
+            case CoreEvent.ReadReady ready -> text = "serves read " + ready.read() + " at " + ready.index();
+            case CoreEvent.ReadFailed failed -> text = "fails read " + failed.read() + ": " + failed.reason();
+            case CoreEvent.RoleChanged changed ->
                 text = "is " + changed.role() + " of term " + changed.term()
                         + changed.leader().map(leader -> ", led by " + leader).orElse("");
-            case Notice.MembershipChanged changed ->
+            case CoreEvent.MembershipChanged changed ->
                 text = "uses membership " + formatMembership(changed.membership()) + " at " + changed.index();
-            case Notice.LeaseReady ready ->
+            case CoreEvent.LeaseReady ready ->
                 text = "serves read " + ready.read() + " at " + ready.index() + " by its lease";
-            case Notice.ChangeDone done ->
+            case CoreEvent.ChangeDone done ->
                 text = "completes change " + done.request() + ": " + formatMembership(done.membership());
-            case Notice.ChangeRefused refused -> text = "refuses change " + refused.request() + ": " + refused.reason();
-            case Notice.ChangeUnknown unknown -> text = "does not know the outcome of change " + unknown.request();
-            case Notice.TransferDone done -> text = "completes transfer " + done.request() + " to " + done.leader();
-            case Notice.PeerSilence silence ->
+            case CoreEvent.ChangeRefused refused ->
+                text = "refuses change " + refused.request() + ": " + refused.reason();
+            case CoreEvent.ChangeUnknown unknown -> text = "does not know the outcome of change " + unknown.request();
+            case CoreEvent.TransferDone done -> text = "completes transfer " + done.request() + " to " + done.leader();
+            case CoreEvent.PeerSilence silence ->
                 text = "reports " + silence.peer() + (silence.silent() ? " as silent" : " as responding");
-            case Notice.StoreLost lost -> text = "finds that " + lost.peer() + " has lost its store";
+            case CoreEvent.StoreLost lost -> text = "finds that " + lost.peer() + " has lost its store";
         }
     }
 

@@ -250,14 +250,14 @@ final class ScriptedCluster {
 
     /**
      * Applies an action to one server, or to all running servers if {@code id} is empty, and collects their messages
-     * and notices.
+     * and core events.
      */
     private void onServers(String id, Consumer<TestServer> action) {
         servers.forEach((number, server) -> {
             if ((id.isEmpty() || id.equals(number.toString())) && !crashed.contains(number)) {
                 long committed = server.reportedCommitIndex();
                 action.accept(server);
-                server.takeNotices().forEach(notice -> record("n" + number + " " + GoldenText.of(notice)));
+                server.takeCoreEvents().forEach(notice -> record("n" + number + " " + GoldenText.of(notice)));
                 server.takeSent().forEach(this::send);
                 if (server.reportedCommitIndex() > committed) {
                     record("n" + number + " commits "

@@ -253,7 +253,7 @@ public final class Setup {
         TestServer server = newlyElected(id);
         acknowledgeAll(server);
         server.takeSent();
-        server.takeNotices();
+        server.takeCoreEvents();
         return server;
     }
 

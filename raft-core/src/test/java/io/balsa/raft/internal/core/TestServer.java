@@ -36,7 +36,7 @@ public final class TestServer {
     private long nowNanos;
     private final Deque<Ready> unsynced = new ArrayDeque<>();
     private List<Message> sent = new ArrayList<>();
-    private List<Notice> notices = new ArrayList<>();
+    private List<CoreEvent> coreEvents = new ArrayList<>();
     private List<Load> loads = new ArrayList<>();
     private List<InstallSnapshot> chunks = new ArrayList<>();
     private final TestSnapshots received = new TestSnapshots();
@@ -106,7 +106,7 @@ public final class TestServer {
         sent = new ArrayList<>();
         loads = new ArrayList<>();
         chunks = new ArrayList<>();
-        notices = new ArrayList<>();
+        coreEvents = new ArrayList<>();
         core = newCore(seed);
         written = durable.copy();
     }
@@ -141,7 +141,7 @@ public final class TestServer {
             write(ready, written);
             ready.snapshots().chunk().ifPresent(chunks::add);
             loads.addAll(ready.loads());
-            notices.addAll(ready.notices());
+            coreEvents.addAll(ready.coreEvents());
             checkCommitted(ready);
             if (ready.mustSync() || !unsynced.isEmpty()) {
                 unsynced.add(ready);
@@ -358,10 +358,10 @@ public final class TestServer {
         return takeSent().stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    /** Takes the notices emitted since the last call. */
-    public List<Notice> takeNotices() {
-        List<Notice> taken = notices;
-        notices = new ArrayList<>();
+    /** Takes the core events emitted since the last call. */
+    public List<CoreEvent> takeCoreEvents() {
+        List<CoreEvent> taken = coreEvents;
+        coreEvents = new ArrayList<>();
         return taken;
     }
 

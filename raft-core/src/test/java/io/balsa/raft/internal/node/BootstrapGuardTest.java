@@ -20,7 +20,7 @@ import io.balsa.raft.internal.core.message.PreVote;
 import io.balsa.raft.internal.core.message.PreVoteReply;
 import io.balsa.raft.internal.core.message.RequestVote;
 import io.balsa.raft.internal.core.message.RequestVoteReply;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.MemoryStorage;
 import java.time.Duration;
@@ -116,7 +116,8 @@ final class BootstrapGuardTest {
 
     private void receiveFromThree(long store, Message message) {
         node.transport.receive(
-                new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, store, 0, Readiness.READY),
+                new MessageHeader(
+                        History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, store, 0, Readiness.READY),
                 message);
         node.agents.runAll();
     }

@@ -27,8 +27,8 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.shared.adapter.ChangeScope;
 import io.balsa.raft.internal.shared.call.Call;
 import io.balsa.raft.storage.MemoryHostStorage;
@@ -222,7 +222,8 @@ final class CallContextsTest {
         RaftConfig config = RaftConfig.defaults();
         NodeParts parts =
                 SteppedNode.parts(SteppedNode.voters(1), machine, storage, new LocalNetwork(1).transport(), config);
-        RaftNode node = new NodeRuntime(parts, Seams.production(SteppedNode.ONE, config.idleStrategy()), levels);
+        RaftNode node =
+                new NodeRuntime(parts, NodeEnvironment.production(SteppedNode.ONE, config.idleStrategy()), levels);
         closeRunning = node::close;
         node.start();
         return node;

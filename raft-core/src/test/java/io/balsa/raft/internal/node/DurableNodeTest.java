@@ -21,9 +21,9 @@ import io.balsa.raft.internal.core.message.HashReport;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.PreVote;
 import io.balsa.raft.internal.core.message.PreVoteReply;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.agent.Probe;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -72,7 +72,7 @@ final class DurableNodeTest {
                 SteppedNode.parts(members, database, new TracedStorage(trace, storage), transport, config.build());
         node = new NodeRuntime(
                 SteppedNode.replacing(parts, database, options),
-                new Seams(() -> 0, new SplittableRandom(seed), agents, Probe.NONE),
+                new NodeEnvironment(() -> 0, new SplittableRandom(seed), agents, Probe.NONE),
                 SupportedLevels.DEFAULT);
         node.start();
         agents.runAll();

@@ -17,7 +17,7 @@ import io.balsa.raft.internal.core.identity.Report;
 import io.balsa.raft.internal.core.message.AppendEntries;
 import io.balsa.raft.internal.core.message.LevelProbe;
 import io.balsa.raft.internal.core.message.LevelReply;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.state.GroupState;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -64,31 +64,31 @@ final class EmptySeatTest {
 
     @Test
     void campaignsOnceANamedVoterHasConfirmedTheSeat() {
-        assertThat(campaignsAfter(TWO, stamp(History.NONE, NAMED_STORE, LogPosition.ZERO), ownStore))
+        assertThat(campaignsAfter(TWO, header(History.NONE, NAMED_STORE, LogPosition.ZERO), ownStore))
                 .isFalse();
-        assertThat(campaignsAfter(TWO, stamp(History.NONE, NAMED_STORE, LAST), ownStore))
+        assertThat(campaignsAfter(TWO, header(History.NONE, NAMED_STORE, LAST), ownStore))
                 .isTrue();
     }
 
     @Test
     void ignoresAConfirmationForALostStore() {
-        assertThat(campaignsAfter(TWO, stamp(History.NONE, NAMED_STORE, LAST), ownStore + 1))
+        assertThat(campaignsAfter(TWO, header(History.NONE, NAMED_STORE, LAST), ownStore + 1))
                 .isFalse();
     }
 
     @Test
     void ignoresStoresThatItsLogDoesNotName() {
-        assertThat(campaignsAfter(TWO, stamp(History.NONE, NAMED_STORE + 1, LAST), ownStore))
+        assertThat(campaignsAfter(TWO, header(History.NONE, NAMED_STORE + 1, LAST), ownStore))
                 .isFalse();
-        assertThat(campaignsAfter(THREE, stamp(History.NONE, 33, LAST), ownStore))
+        assertThat(campaignsAfter(THREE, header(History.NONE, 33, LAST), ownStore))
                 .isFalse();
-        assertThat(campaignsAfter(THREE, stamp(History.NONE, 0, LAST), ownStore))
+        assertThat(campaignsAfter(THREE, header(History.NONE, 0, LAST), ownStore))
                 .isFalse();
     }
 
     @Test
     void leavesTheElectionToAVoterThatIsAhead() {
-        assertThat(campaignsAfter(TWO, stamp(History.NONE, NAMED_STORE, new LogPosition(3, 1)), ownStore))
+        assertThat(campaignsAfter(TWO, header(History.NONE, NAMED_STORE, new LogPosition(3, 1)), ownStore))
                 .isFalse();
     }
 
@@ -96,7 +96,7 @@ final class EmptySeatTest {
     void ignoresAVoterWhoseMembershipWasForced() {
         History fork = History.of(7).forkAt(new LogPosition(1, 1), NAMED_STORE, new byte[0]);
 
-        assertThat(campaignsAfter(TWO, stamp(fork, NAMED_STORE, LAST), ownStore))
+        assertThat(campaignsAfter(TWO, header(fork, NAMED_STORE, LAST), ownStore))
                 .isFalse();
     }
 
@@ -141,15 +141,15 @@ final class EmptySeatTest {
         return node.transport.lastStamp.report();
     }
 
-    private boolean campaignsAfter(NodeId sender, Stamp stamp, long addressedStore) {
-        node.transport.receive(stamp, new LevelReply(sender, ONE, LevelProbe.nonceOf(addressedStore)));
+    private boolean campaignsAfter(NodeId sender, MessageHeader header, long addressedStore) {
+        node.transport.receive(header, new LevelReply(sender, ONE, LevelProbe.nonceOf(addressedStore)));
         node.agents.runAll();
         node.advance(Duration.ofSeconds(3));
         return node.status().role() != RaftRole.FOLLOWER;
     }
 
-    private static Stamp stamp(History history, long store, LogPosition last) {
-        return new Stamp(history, false, Levels.BASELINE, SupportedLevels.DEFAULT, store, 0, Readiness.READY)
+    private static MessageHeader header(History history, long store, LogPosition last) {
+        return new MessageHeader(history, false, Levels.BASELINE, SupportedLevels.DEFAULT, store, 0, Readiness.READY)
                 .with(new Report.SeatConfirmation(last));
     }
 }

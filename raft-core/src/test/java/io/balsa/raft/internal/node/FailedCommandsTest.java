@@ -20,7 +20,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.internal.shared.access.ApplyFailure;
 import io.balsa.raft.internal.shared.access.Diagnosis;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.adapter.UndoOffer;
 import io.balsa.raft.internal.shared.session.SessionAnswer;
 import io.balsa.raft.internal.shared.session.SessionRequest;
@@ -474,7 +474,7 @@ class FailedCommandsTest {
     }
 
     private Diagnosis facts(long id) {
-        return NodeDoor.of(cluster.server(id).node).diagnosis().orElseThrow();
+        return NodeAccess.of(cluster.server(id).node).diagnosis().orElseThrow();
     }
 
     private ApplyFailure fatal() {

@@ -23,7 +23,7 @@ import io.balsa.raft.internal.core.message.ForwardedResult;
 import io.balsa.raft.internal.core.message.Heartbeat;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.runtime.agent.Sender;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.storage.EntryKind;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -145,12 +145,12 @@ class ForwardingTest {
         cluster.loses = message -> message instanceof AppendEntries;
         var _ = cluster.propose(follower, "x");
         cluster.advance(attempt);
-        assertThat(NodeDoor.of(node).onlyAwaitsLeader(attempt.toNanos())).isTrue();
+        assertThat(NodeAccess.of(node).onlyAwaitsLeader(attempt.toNanos())).isTrue();
 
         cluster.loses = message -> true;
         cluster.advance(attempt.dividedBy(2));
 
-        assertThat(NodeDoor.of(node).onlyAwaitsLeader(attempt.toNanos())).isFalse();
+        assertThat(NodeAccess.of(node).onlyAwaitsLeader(attempt.toNanos())).isFalse();
     }
 
     @Test
@@ -163,7 +163,7 @@ class ForwardingTest {
 
         cluster.advance(attempt);
 
-        assertThat(NodeDoor.of(cluster.server(follower).node).onlyAwaitsLeader(attempt.toNanos()))
+        assertThat(NodeAccess.of(cluster.server(follower).node).onlyAwaitsLeader(attempt.toNanos()))
                 .isTrue();
     }
 
@@ -176,7 +176,7 @@ class ForwardingTest {
 
         cluster.advance(attempt);
 
-        assertThat(NodeDoor.of(cluster.server(follower).node).onlyAwaitsLeader(attempt.toNanos()))
+        assertThat(NodeAccess.of(cluster.server(follower).node).onlyAwaitsLeader(attempt.toNanos()))
                 .isFalse();
     }
 

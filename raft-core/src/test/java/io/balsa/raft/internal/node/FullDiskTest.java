@@ -12,7 +12,7 @@ import io.balsa.raft.internal.core.identity.History;
 import io.balsa.raft.internal.core.message.Heartbeat;
 import io.balsa.raft.internal.core.message.HeartbeatReply;
 import io.balsa.raft.internal.core.message.Message;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -103,13 +103,14 @@ class FullDiskTest {
     }
 
     private static void followersReport(SteppedNode node, Readiness readiness, int heartbeats) {
-        Stamp stamp = new Stamp(History.NONE, true, Levels.BASELINE, SupportedLevels.DEFAULT, 5, 0, readiness);
+        MessageHeader header =
+                new MessageHeader(History.NONE, true, Levels.BASELINE, SupportedLevels.DEFAULT, 5, 0, readiness);
         for (int i = 0; i < heartbeats; i++) {
             node.advance(Duration.ofMillis(100));
             for (Message message : node.transport.takeSent()) {
                 if (message instanceof Heartbeat sent) {
                     node.transport.receive(
-                            stamp, new HeartbeatReply(sent.term(), sent.to(), sent.from(), sent.round()));
+                            header, new HeartbeatReply(sent.term(), sent.to(), sent.from(), sent.round()));
                 }
             }
             node.agents.runAll();

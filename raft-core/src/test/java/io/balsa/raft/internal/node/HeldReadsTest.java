@@ -12,7 +12,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.internal.core.message.ForwardedResult;
 import io.balsa.raft.internal.core.message.ReadReply;
 import io.balsa.raft.internal.core.message.RequestVote;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.access.WatchDigest;
 import io.balsa.raft.transport.Frame;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class HeldReadsTest {
                 node.read(ReadPolicy.LINEARIZABLE, () -> 1),
                 node.read(ReadPolicy.LEASE, () -> 1),
                 node.barrier(),
-                NodeDoor.of(node)
+                NodeAccess.of(node)
                         .awaitDigestChange(
                                 Optional.of(query -> query), new byte[1], WatchDigest.of(new byte[0]), MOMENT));
         cluster.advance(MOMENT);

@@ -20,7 +20,7 @@ import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
 import io.balsa.raft.internal.core.message.Heartbeat;
 import io.balsa.raft.internal.core.message.LevelReply;
 import io.balsa.raft.internal.core.message.Message;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.storage.MemoryStorage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +58,7 @@ final class HistoryGateTest {
     void keepsAnEmptyNodeWithTheFirstOfTwoLeadersOfOneTerm() {
         try (SteppedNode empty = new SteppedNode(3).start()) {
             for (long leader = 2; leader <= 3; leader++) {
-                Stamp stamp = new Stamp(
+                MessageHeader header = new MessageHeader(
                         History.of(leader),
                         false,
                         Levels.BASELINE,
@@ -66,7 +66,7 @@ final class HistoryGateTest {
                         leader,
                         0,
                         Readiness.READY);
-                empty.transport.receive(stamp, new Heartbeat(1, NodeId.of(leader), ONE, 0, 1));
+                empty.transport.receive(header, new Heartbeat(1, NodeId.of(leader), ONE, 0, 1));
                 empty.agents.runAll();
             }
 
@@ -79,7 +79,8 @@ final class HistoryGateTest {
     void tellsALeaderWhoseFirstEntryHasLostOfTheLaterTerm() {
         node.acknowledge();
         node.receive(new Heartbeat(3, THREE, ONE, 0, 1));
-        Stamp rival = new Stamp(History.of(7), false, Levels.BASELINE, SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
+        MessageHeader rival = new MessageHeader(
+                History.of(7), false, Levels.BASELINE, SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
 
         node.transport.receive(rival, new Heartbeat(2, TWO, ONE, 0, 1));
         node.agents.runAll();
@@ -122,7 +123,7 @@ final class HistoryGateTest {
             var _ = upgraded.lead().node.features().activate(new Levels(2, 1));
             upgraded.agents.runAll();
             History abandoned = new History(7, /* upgraded= */ true, List.of());
-            Stamp peer = new Stamp(
+            MessageHeader peer = new MessageHeader(
                     abandoned,
                     /* established= */ false,
                     Levels.BASELINE,

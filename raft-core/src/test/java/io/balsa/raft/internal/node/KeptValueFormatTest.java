@@ -16,8 +16,8 @@ import io.balsa.raft.StateContents;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.shared.call.Call;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.LocalNetwork;
@@ -106,7 +106,7 @@ final class KeptValueFormatTest {
         RaftConfig config = RaftConfig.defaults();
         NodeParts parts = SteppedNode.parts(
                 SteppedNode.voters(1), new Witness(), storage, new LocalNetwork(1).transport(), config);
-        RaftNode node = new NodeRuntime(parts, Seams.production(SELF, config.idleStrategy()), levels);
+        RaftNode node = new NodeRuntime(parts, NodeEnvironment.production(SELF, config.idleStrategy()), levels);
         node.start();
         get(node.awaitLeader());
         get(node.barrier());

@@ -16,8 +16,8 @@ import io.balsa.raft.SessionRetry;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.event.EventEmitter;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.shared.session.SessionLimits;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.LocalNetwork;
@@ -108,7 +108,7 @@ final class KilledClientsTest {
                 Runnable::run,
                 new EventEmitter(SELF),
                 new NodeParts.Options(true, Map.of(), List.of(), false, LIMITS));
-        node = new NodeRuntime(parts, Seams.production(SELF, config.idleStrategy()), levels);
+        node = new NodeRuntime(parts, NodeEnvironment.production(SELF, config.idleStrategy()), levels);
         node.start();
         get(node.awaitLeader());
         get(node.barrier());

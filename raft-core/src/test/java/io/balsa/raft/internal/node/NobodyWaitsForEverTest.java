@@ -13,8 +13,8 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.internal.core.Input;
 import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.Probe;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.shared.session.SessionRequest;
 import io.balsa.raft.storage.MemoryStorage;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ class NobodyWaitsForEverTest {
                         new TracedStorage(trace, new MemoryStorage()),
                         new TracedTransport(trace),
                         config),
-                new Seams(() -> nowNanos, new SplittableRandom(5), agents, probe),
+                new NodeEnvironment(() -> nowNanos, new SplittableRandom(5), agents, probe),
                 SupportedLevels.DEFAULT);
         node.start();
         agents.runAll();

@@ -13,7 +13,7 @@ import io.balsa.raft.internal.core.Readiness;
 import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
 import io.balsa.raft.internal.core.message.LevelProbe;
 import io.balsa.raft.internal.core.message.LevelReply;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +80,7 @@ final class OlderPeersTest {
         }
     }
 
-    /** At level 1, the log has no history id, so no frame has a stamp. */
+    /** At level 1, the log has no history id, so no frame has a header. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 6})
     @Tag("long")
@@ -126,10 +126,10 @@ final class OlderPeersTest {
             leader.warmUp();
             CompletableFuture<Applied> command = leader.propose("x");
             leader.agents.runAll();
-            Stamp own = leader.transport.lastStamp;
+            MessageHeader own = leader.transport.lastStamp;
 
             leader.transport.receive(
-                    new Stamp(own.history(), true, own.levels(), RELEASE_8, 0, 0, Readiness.READY),
+                    new MessageHeader(own.history(), true, own.levels(), RELEASE_8, 0, 0, Readiness.READY),
                     new AppendEntriesAccepted(
                             leader.status().term(), TWO, ONE, leader.status().lastIndex()));
             leader.agents.runAll();

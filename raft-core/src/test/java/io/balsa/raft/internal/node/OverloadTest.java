@@ -26,9 +26,9 @@ import io.balsa.raft.internal.core.message.AppendEntries;
 import io.balsa.raft.internal.core.message.ForwardedProposal;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.shared.access.DeferredWakeups;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.session.SessionRequest;
-import io.balsa.raft.internal.shared.support.Patience;
+import io.balsa.raft.internal.shared.support.ClientDeadline;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.lang.reflect.Proxy;
@@ -219,7 +219,8 @@ class OverloadTest {
 
         try (DeferredWakeups wakeups = new DeferredWakeups()) {
             SteppedNode.assertRefused(
-                    NodeDoor.of(wrapper).proposeRemote(request, new Patience(0, 0), wakeups), Reason.OVERLOADED);
+                    NodeAccess.of(wrapper).proposeRemote(request, new ClientDeadline(0, 0), wakeups),
+                    Reason.OVERLOADED);
         }
         assertThat(wrapper.sessions().propose(request)).isNotDone();
     }
@@ -441,8 +442,9 @@ class OverloadTest {
         start(SteppedNode.config());
         Arrays.fill(costMillis, 1);
         costMillis[leader] = 50;
-        Patience patience = new Patience(
-                Patience.UNLIMITED_NANOS, Duration.ofSeconds(waitedSeconds).toNanos());
+        ClientDeadline clientDeadline = new ClientDeadline(
+                ClientDeadline.UNLIMITED_NANOS,
+                Duration.ofSeconds(waitedSeconds).toNanos());
         byte[] request = new SessionRequest.KeepAlive(1, 0).encode();
         List<CompletableFuture<byte[]>> remote = new ArrayList<>();
 
@@ -450,7 +452,8 @@ class OverloadTest {
             propose(leader, 18);
             try (DeferredWakeups wakeups = new DeferredWakeups()) {
                 for (int i = 0; i < 40; i++) {
-                    remote.add(NodeDoor.of(cluster.server(leader).node).proposeRemote(request, patience, wakeups));
+                    remote.add(
+                            NodeAccess.of(cluster.server(leader).node).proposeRemote(request, clientDeadline, wakeups));
                 }
             }
             run(1000, 0);
@@ -748,12 +751,12 @@ class OverloadTest {
     }
 
     private static CompletableFuture<byte[]> proposeRemote(NodeRuntime node, byte[] request) {
-        return proposeRemote(node, request, Patience.UNLIMITED_NANOS);
+        return proposeRemote(node, request, ClientDeadline.UNLIMITED_NANOS);
     }
 
     private static CompletableFuture<byte[]> proposeRemote(NodeRuntime node, byte[] request, long patienceNanos) {
         try (DeferredWakeups wakeups = new DeferredWakeups()) {
-            return NodeDoor.of(node).proposeRemote(request, new Patience(patienceNanos, 0), wakeups);
+            return NodeAccess.of(node).proposeRemote(request, new ClientDeadline(patienceNanos, 0), wakeups);
         }
     }
 }

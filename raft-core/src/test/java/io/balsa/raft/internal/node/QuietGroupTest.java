@@ -10,7 +10,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
 import io.balsa.raft.internal.core.message.InstallSnapshot;
 import io.balsa.raft.internal.core.message.ReadRequest;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.access.WatchDigest;
 import java.time.Duration;
 import java.util.Optional;
@@ -134,7 +134,7 @@ final class QuietGroupTest {
     /** Starts a watch whose result has one byte per applied command. */
     private CompletableFuture<Optional<byte[]>> watchOnFollower() {
         QueryHandler count = query -> new byte[cluster.applied(follower).size()];
-        CompletableFuture<Optional<byte[]>> watch = NodeDoor.of(cluster.node(follower))
+        CompletableFuture<Optional<byte[]>> watch = NodeAccess.of(cluster.node(follower))
                 .awaitDigestChange(Optional.of(count), new byte[0], WatchDigest.of(new byte[0]), Duration.ofHours(1));
         cluster.settle();
         assertThat(watch).isNotDone();

@@ -67,7 +67,8 @@ class RollbackTest {
         List.of(first, second, third).forEach(id -> restart(id, cluster.stores.get(id)));
         nameNodes();
         write(1, "upgraded");
-        assertThat(cluster.server(first).running().history().stamper().levels()).contains(LEVEL_4.highest());
+        assertThat(cluster.server(first).running().history().headerWriter().levels())
+                .contains(LEVEL_4.highest());
     }
 
     private void write(int count, String command) {

@@ -17,7 +17,7 @@ import io.balsa.raft.internal.core.message.Heartbeat;
 import io.balsa.raft.internal.core.message.MessageCodec;
 import io.balsa.raft.internal.core.message.RequestVote;
 import io.balsa.raft.internal.runtime.agent.Sender;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.metrics.RaftMetrics;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -287,7 +287,7 @@ final class RoutineCyclesTest {
         }
     }
 
-    /** Sends the late follower the leader's next entry, with these changes to the leader's stamp. */
+    /** Sends the late follower the leader's next entry, with these changes to the leader's header. */
     private void appendWith(UnaryOperator<History> history, UnaryOperator<Levels> levels) {
         RaftStatus status = cluster.node(leader).status();
         AppendEntries message = new AppendEntries(
@@ -297,8 +297,8 @@ final class RoutineCyclesTest {
                 new LogPosition(status.lastIndex(), status.term()),
                 List.of(EntryRun.of(status.lastIndex() + 1, status.term(), EntryKind.COMMAND, List.of(new byte[1]))),
                 status.commitIndex());
-        Stamp real = Stamp.of(cluster.frameOf(message).joined());
-        Stamp changed = new Stamp(
+        MessageHeader real = MessageHeader.of(cluster.frameOf(message).joined());
+        MessageHeader changed = new MessageHeader(
                 history.apply(real.history()),
                 real.established(),
                 levels.apply(real.levels()),

@@ -20,8 +20,8 @@ import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.MessageCodec;
 import io.balsa.raft.internal.runtime.agent.Agent;
 import io.balsa.raft.internal.runtime.agent.AgentScheduler;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.Probe;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.runtime.agent.Sender;
 import io.balsa.raft.internal.runtime.agent.ThreadScheduler;
 import io.balsa.raft.storage.EntryKind;
@@ -144,7 +144,7 @@ class RuntimeRegressionTest {
     private NodeRuntime node(int size, Storage storage, RaftConfig config, StateMachine stateMachine) {
         return new NodeRuntime(
                 SteppedNode.parts(founding(size), stateMachine, storage, transport, config),
-                new Seams(System::nanoTime, new SplittableRandom(1), agents, Probe.NONE),
+                new NodeEnvironment(System::nanoTime, new SplittableRandom(1), agents, Probe.NONE),
                 SupportedLevels.DEFAULT);
     }
 
@@ -294,7 +294,7 @@ class RuntimeRegressionTest {
                 RaftConfig.builder().closeTimeout(Duration.ofMillis(100)).build();
         NodeRuntime node = new NodeRuntime(
                 SteppedNode.parts(founding(1), this::journal, storage, transport, config),
-                new Seams(
+                new NodeEnvironment(
                         System::nanoTime,
                         new SplittableRandom(1),
                         new ThreadScheduler("t", IdleStrategy.PARK),

@@ -22,12 +22,12 @@ import io.balsa.raft.internal.core.Readiness;
 import io.balsa.raft.internal.core.identity.History;
 import io.balsa.raft.internal.core.identity.StoreOrigin;
 import io.balsa.raft.internal.core.message.AppendEntries;
-import io.balsa.raft.internal.core.message.Greeting;
+import io.balsa.raft.internal.core.message.JoinProbe;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.ReleasedEncodings;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.agent.StoreMark;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.state.GroupState;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -588,14 +588,15 @@ final class SelfManagedTest {
     void aRequestToJoinCountsOnlyWithAPositionOfThisHistory(long laterEntries, long laterTerms, boolean joins) {
         long leader = start();
         RaftStatus status = cluster.node(leader).status();
-        Stamp stamp = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
+        MessageHeader header =
+                new MessageHeader(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
         LogPosition heard = new LogPosition(status.lastIndex() + laterEntries, status.term() + laterTerms);
-        Greeting greeting = new Greeting(Member.of(4, "local:4"), 1, 0, true, 0, 0, stamp.encode(), heard);
+        JoinProbe joinProbe = new JoinProbe(Member.of(4, "local:4"), 1, 0, true, 0, 0, header.encode(), heard);
 
         cluster.deliver(new Frame(
                 ReleasedEncodings.JOIN_GROUP,
                 Lane.URGENT,
-                ReleasedEncodings.encode(NodeId.of(4), NodeId.of(leader), greeting)));
+                ReleasedEncodings.encode(NodeId.of(4), NodeId.of(leader), joinProbe)));
         cluster.advance(A_WHILE);
 
         assertThat(membership(leader).contains(NodeId.of(4))).isEqualTo(joins);

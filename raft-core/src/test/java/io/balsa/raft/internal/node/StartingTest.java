@@ -20,9 +20,9 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.fixtures.Threads;
 import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.internal.runtime.agent.AgentScheduler;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.agent.Probe;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.runtime.agent.ThreadScheduler;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.StorageException;
@@ -57,7 +57,7 @@ class StartingTest {
                 RaftConfig.defaults());
         return new NodeRuntime(
                 parts,
-                new Seams(System::nanoTime, new SplittableRandom(1), scheduler, Probe.NONE),
+                new NodeEnvironment(System::nanoTime, new SplittableRandom(1), scheduler, Probe.NONE),
                 SupportedLevels.DEFAULT);
     }
 

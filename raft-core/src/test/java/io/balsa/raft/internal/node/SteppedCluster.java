@@ -16,9 +16,9 @@ import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.internal.core.message.HistoryMessage;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.MessageCodec;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.agent.Probe;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.runtime.agent.Sender;
 import io.balsa.raft.internal.runtime.state.GroupState;
 import io.balsa.raft.storage.EntryKind;
@@ -69,7 +69,7 @@ final class SteppedCluster implements AutoCloseable {
     private final Deque<Frame> network = new ArrayDeque<>();
     private long nowNanos = 1_000_000_000_000L;
     private long lives;
-    private final Map<NodeId, Frame> frames = new TreeMap<>(); // the latest of each sender, for its stamp
+    private final Map<NodeId, Frame> frames = new TreeMap<>(); // the latest of each sender, for its header
 
     /** A node and what it is made of. */
     final class Server implements Transport {
@@ -99,7 +99,7 @@ final class SteppedCluster implements AutoCloseable {
                     new NodeParts.Options(true, Map.of(), List.of(validator), false));
             node = new NodeRuntime(
                     customize.apply(parts),
-                    new Seams(() -> nowNanos, new SplittableRandom(++lives), agents, Probe.NONE),
+                    new NodeEnvironment(() -> nowNanos, new SplittableRandom(++lives), agents, Probe.NONE),
                     levels);
         }
 
@@ -212,14 +212,14 @@ final class SteppedCluster implements AutoCloseable {
         settle();
     }
 
-    /** The message as its sender would stamp it. */
+    /** The message as its sender would header it. */
     Frame frameOf(Message message) {
         List<ByteBuffer> parts = MessageCodec.encode(message);
         Frame latest = frames.get(message.from());
-        if (latest != null && MessageCodec.stampBytes(latest.joined()) > 0) {
-            byte[] stamp = new byte[MessageCodec.stampBytes(latest.joined())];
-            latest.joined().get(stamp);
-            parts = MessageCodec.encode(stamp, message);
+        if (latest != null && MessageCodec.headerBytes(latest.joined()) > 0) {
+            byte[] header = new byte[MessageCodec.headerBytes(latest.joined())];
+            latest.joined().get(header);
+            parts = MessageCodec.encode(header, message);
         }
         return new Frame(Sender.GROUP, Lane.ENTRIES, parts);
     }

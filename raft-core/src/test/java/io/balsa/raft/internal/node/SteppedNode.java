@@ -30,10 +30,10 @@ import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.PreVoteReply;
 import io.balsa.raft.internal.core.message.ReadRequest;
 import io.balsa.raft.internal.core.message.RequestVoteReply;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.agent.Probe;
-import io.balsa.raft.internal.runtime.agent.Seams;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -188,7 +188,7 @@ public final class SteppedNode implements AutoCloseable {
                         callbackExecutor,
                         new EventEmitter(ONE),
                         NodeParts.Options.DEFAULT),
-                new Seams(() -> nowNanos, new SplittableRandom(5), agents, Probe.NONE),
+                new NodeEnvironment(() -> nowNanos, new SplittableRandom(5), agents, Probe.NONE),
                 levels);
     }
 
@@ -291,7 +291,7 @@ public final class SteppedNode implements AutoCloseable {
     /** Replies to the probe that follows the last vote of a first election. */
     void reportEmpty(NodeId voter) {
         transport.receive(
-                new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 0, 0, Readiness.READY),
+                new MessageHeader(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 0, 0, Readiness.READY),
                 new LevelReply(voter, ONE, transport.lastNonce));
         agents.runAll();
     }

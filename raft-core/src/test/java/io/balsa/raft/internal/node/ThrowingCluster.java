@@ -17,7 +17,7 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.internal.runtime.machine.NoApplication;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.access.SkipOutcome;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
@@ -143,7 +143,7 @@ final class ThrowingCluster implements AutoCloseable {
     }
 
     SkipOutcome skip(long index, boolean isForced) {
-        CompletableFuture<SkipOutcome> outcome = NodeDoor.of(node(leader)).skip(index, isForced);
+        CompletableFuture<SkipOutcome> outcome = NodeAccess.of(node(leader)).skip(index, isForced);
         advance(5);
         assertThat(outcome).isDone();
         return outcome.join();

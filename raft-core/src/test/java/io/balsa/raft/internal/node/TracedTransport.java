@@ -12,7 +12,7 @@ import io.balsa.raft.internal.core.message.LevelProbe;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.MessageCodec;
 import io.balsa.raft.internal.runtime.agent.Sender;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
@@ -43,9 +43,9 @@ public final class TracedTransport implements Transport {
     Runnable onClose = () -> {};
     int maxFrameBytes = Frame.MAX_BYTES;
     Optional<String> failure = Optional.empty();
-    Stamp lastStamp = Stamp.ABSENT;
+    MessageHeader lastStamp = MessageHeader.ABSENT;
     long lastNonce;
-    private Stamp shared = Stamp.ABSENT;
+    private MessageHeader shared = MessageHeader.ABSENT;
     private boolean probing;
     private @Nullable Receiver receiver;
 
@@ -85,11 +85,11 @@ public final class TracedTransport implements Transport {
         return started;
     }
 
-    /** Delivers a message from a peer that shares the history and levels of this node's latest stamp, if there was one. */
+    /** Delivers a message from a peer that shares the history and levels of this node's latest header, if there was one. */
     public void receive(Message message) {
         if (shared.history().exists()) {
             receive(
-                    new Stamp(
+                    new MessageHeader(
                             shared.history(),
                             shared.established(),
                             shared.levels(),
@@ -107,14 +107,14 @@ public final class TracedTransport implements Transport {
         receive(message.from(), Sender.GROUP, new Frame(0, Lane.URGENT, MessageCodec.encode(message)).joined());
     }
 
-    /** Delivers a message with the stamp of a ready peer that has this history and these levels. */
+    /** Delivers a message with the header of a ready peer that has this history and these levels. */
     void receive(History history, Levels levels, Message message) {
-        receive(new Stamp(history, true, levels, SupportedLevels.DEFAULT, 5, 0, Readiness.READY), message);
+        receive(new MessageHeader(history, true, levels, SupportedLevels.DEFAULT, 5, 0, Readiness.READY), message);
     }
 
-    void receive(Stamp stamp, Message message) {
+    void receive(MessageHeader header, Message message) {
         Frame frame = new Frame(
-                Sender.GROUP, Lane.URGENT, MessageCodec.encode(stamp.encode().array(), message));
+                Sender.GROUP, Lane.URGENT, MessageCodec.encode(header.encode().array(), message));
         receive(message.from(), Sender.GROUP, frame.joined());
     }
 
@@ -143,7 +143,7 @@ public final class TracedTransport implements Transport {
     @Override
     public void send(NodeId to, Frame frame) {
         Message message = MessageCodec.decode(frame.joined());
-        lastStamp = Stamp.of(frame.joined(), message);
+        lastStamp = MessageHeader.of(frame.joined(), message);
         shared = lastStamp.isAbsent() ? shared : lastStamp;
         if (message instanceof LevelProbe probe && probe.nonce() != LevelProbe.NO_SURVEY) {
             lastNonce = probe.nonce();

@@ -18,7 +18,7 @@ import io.balsa.raft.internal.core.message.AppendEntries;
 import io.balsa.raft.internal.core.message.ApplyReport;
 import io.balsa.raft.internal.core.message.StateDiverged;
 import io.balsa.raft.internal.node.ThrowingCluster.Kind;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.access.OpenEntry;
 import io.balsa.raft.internal.shared.access.SkipOutcome;
 import java.io.IOException;
@@ -149,7 +149,7 @@ class VerdictsTest {
         cluster = new ThrowingCluster(Kind.TABLES);
 
         assertThat(failureOf(cluster.stepped.propose(cluster.next, ODD))).hasMessageNotContaining("secret");
-        assertThat(NodeDoor.of(cluster.node(cluster.leader)).thrownCount()).isOne();
+        assertThat(NodeAccess.of(cluster.node(cluster.leader)).thrownCount()).isOne();
     }
 
     static Stream<Throwable> bugs() {
@@ -260,7 +260,7 @@ class VerdictsTest {
         assertThat(failureOf(cluster.propose("2000")).code()).isZero();
 
         assertThat(cluster.problems(stuck)).contains(RaftHealth.Kind.STUCK);
-        assertThat(NodeDoor.of(cluster.node(stuck)).thrownCount()).isOne();
+        assertThat(NodeAccess.of(cluster.node(stuck)).thrownCount()).isOne();
         assertThat(cluster.stepped.server(stuck).running().agents().unappliedBytes())
                 .as("its share of a budget that a host's groups have in common")
                 .isZero();
@@ -363,7 +363,7 @@ class VerdictsTest {
         assertThat(open.sentence()).contains("earlier leader", "balsa skip " + open.index());
         assertThat(cluster.problems(cluster.leader)).contains(RaftHealth.Kind.AWAITS_VERDICT);
         CompletableFuture<SkipOutcome> atFollower =
-                NodeDoor.of(cluster.node(cluster.next)).skip(open.index(), false);
+                NodeAccess.of(cluster.node(cluster.next)).skip(open.index(), false);
         assertThat(cluster.skip(open.index(), /* isForced= */ false)).isEqualTo(SkipOutcome.FAILED);
         assertThat(atFollower.exceptionNow()).isInstanceOf(NotLeaderException.class);
         cluster.assertHealthyWith(0);
@@ -426,7 +426,7 @@ class VerdictsTest {
     }
 
     private OpenEntry openEntry() {
-        return NodeDoor.of(cluster.node(cluster.leader))
+        return NodeAccess.of(cluster.node(cluster.leader))
                 .diagnosis()
                 .orElseThrow()
                 .openEntry()

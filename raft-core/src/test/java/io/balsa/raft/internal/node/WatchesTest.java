@@ -21,7 +21,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.internal.feature.watch.Watch;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.access.WatchDigest;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
@@ -192,7 +192,7 @@ class WatchesTest {
     @Test
     @DisplayName("keeps equal queries of different handlers apart")
     void handlers() throws Exception {
-        NodeDoor node = NodeDoor.of(single());
+        NodeAccess node = NodeAccess.of(single());
         QueryHandler other = query -> bytes("other");
         byte[] known = WatchDigest.of(bytes("0"));
 

@@ -12,7 +12,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.version.LibraryFeature;
 import io.balsa.raft.remote.admin.json.AdminJson;
 import io.balsa.raft.remote.admin.json.ClusterIdentity;
@@ -245,7 +245,7 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
             return Refusals.noVerdicts();
         }
         return Outcomes.await(
-                NodeDoor.of(node).skip(wanted.index(), wanted.isForced()),
+                NodeAccess.of(node).skip(wanted.index(), wanted.isForced()),
                 outcome -> switch (outcome) {
                     case FAILED -> Reply.json(200, Map.of("failedIndex", wanted.index()));
                     case SUCCEEDED -> Refusals.hasSucceeded(wanted.index());

@@ -1,6 +1,6 @@
 package io.balsa.raft.remote.client;
 
-import io.balsa.raft.internal.shared.support.Patience;
+import io.balsa.raft.internal.shared.support.ClientDeadline;
 import io.balsa.raft.remote.protocol.Reply;
 import java.net.URI;
 import java.util.BitSet;
@@ -43,7 +43,7 @@ public interface Environment {
             URI endpoint,
             byte[] batch,
             long timeoutNanos,
-            Patience patience,
+            ClientDeadline clientDeadline,
             Consumer<List<Reply>> onReplies,
             Consumer<Ending> onEnd) {
         return send(endpoint, batch, timeoutNanos, onReplies, onEnd);
@@ -53,19 +53,19 @@ public interface Environment {
      * Like {@link #send}, for a batch with queries, which the endpoint stops when they are withdrawn or have run for
      * {@code queryTimeoutNanos}. By default only the end of the exchange stops them.
      *
-     * @param patience present if the batch also has commands
+     * @param clientDeadline present if the batch also has commands
      */
     default Queries sendQueries(
             URI endpoint,
             byte[] batch,
             long timeoutNanos,
             long queryTimeoutNanos,
-            Optional<Patience> patience,
+            Optional<ClientDeadline> clientDeadline,
             Consumer<List<Reply>> onReplies,
             Consumer<Ending> onEnd) {
-        Runnable abort = patience.isEmpty()
+        Runnable abort = clientDeadline.isEmpty()
                 ? send(endpoint, batch, timeoutNanos, onReplies, onEnd)
-                : sendCommands(endpoint, batch, timeoutNanos, patience.get(), onReplies, onEnd);
+                : sendCommands(endpoint, batch, timeoutNanos, clientDeadline.get(), onReplies, onEnd);
         return new Queries(abort, _ -> {});
     }
 

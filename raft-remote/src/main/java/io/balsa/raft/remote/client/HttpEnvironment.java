@@ -1,7 +1,7 @@
 package io.balsa.raft.remote.client;
 
+import io.balsa.raft.internal.shared.support.ClientDeadline;
 import io.balsa.raft.internal.shared.support.ContextLoader;
-import io.balsa.raft.internal.shared.support.Patience;
 import io.balsa.raft.internal.shared.support.SessionQueues;
 import io.balsa.raft.remote.io.HeapBufferPool;
 import io.balsa.raft.remote.io.JettyThreads;
@@ -170,16 +170,16 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
             URI endpoint,
             byte[] batch,
             long timeoutNanos,
-            Patience patience,
+            ClientDeadline clientDeadline,
             Consumer<List<Reply>> onReplies,
             Consumer<Ending> onEnd) {
         Attempt attempt = new Attempt(Exchange.BATCH, onReplies, onEnd);
-        return post(endpoint, batch, timeoutNanos, headers -> state(patience, headers), attempt);
+        return post(endpoint, batch, timeoutNanos, headers -> state(clientDeadline, headers), attempt);
     }
 
-    private static void state(Patience patience, HttpFields.Mutable headers) {
-        headers.add(Batch.PATIENCE_HEADER, TimeUnit.NANOSECONDS.toMillis(patience.leftNanos()))
-                .add(Batch.WAITED_HEADER, TimeUnit.NANOSECONDS.toMillis(patience.waitedNanos()));
+    private static void state(ClientDeadline clientDeadline, HttpFields.Mutable headers) {
+        headers.add(Batch.PATIENCE_HEADER, TimeUnit.NANOSECONDS.toMillis(clientDeadline.leftNanos()))
+                .add(Batch.WAITED_HEADER, TimeUnit.NANOSECONDS.toMillis(clientDeadline.waitedNanos()));
     }
 
     @Override
@@ -188,13 +188,13 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
             byte[] batch,
             long timeoutNanos,
             long queryTimeoutNanos,
-            Optional<Patience> patience,
+            Optional<ClientDeadline> clientDeadline,
             Consumer<List<Reply>> onReplies,
             Consumer<Ending> onEnd) {
         Attempt attempt = new Attempt(Exchange.BATCH, onReplies, onEnd);
         Consumer<HttpFields.Mutable> stated = headers -> {
             headers.add(Batch.QUERY_TIMEOUT_HEADER, TimeUnit.NANOSECONDS.toMillis(queryTimeoutNanos));
-            patience.ifPresent(ofCommands -> state(ofCommands, headers));
+            clientDeadline.ifPresent(ofCommands -> state(ofCommands, headers));
         };
         return new Queries(
                 post(endpoint, batch, timeoutNanos, stated, attempt),

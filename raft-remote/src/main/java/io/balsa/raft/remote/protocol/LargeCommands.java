@@ -1,14 +1,14 @@
 package io.balsa.raft.remote.protocol;
 
 import io.balsa.raft.internal.shared.session.SessionRequest;
-import io.balsa.raft.internal.shared.support.OversizedTurns;
+import io.balsa.raft.internal.shared.support.LargeCommandLimiter;
 import java.util.concurrent.TimeUnit;
 
 /** The sizes and times of commands above 4 MiB. Such a command travels alone, and an endpoint takes one at a time (ADR 171). */
 public final class LargeCommands {
 
     /** The largest command that is not large. */
-    public static final int ORDINARY_BYTES = OversizedTurns.ORDINARY_BYTES;
+    public static final int ORDINARY_BYTES = LargeCommandLimiter.ORDINARY_BYTES;
 
     /** Covers the longest cluster name, the headers of a batch, an item and a session, and the {@link HistoryTrailer}. */
     public static final int ENVELOPE_BYTES = 2 << 10;

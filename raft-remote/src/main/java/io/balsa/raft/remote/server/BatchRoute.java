@@ -1,6 +1,6 @@
 package io.balsa.raft.remote.server;
 
-import io.balsa.raft.internal.shared.support.Patience;
+import io.balsa.raft.internal.shared.support.ClientDeadline;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Limits;
 import io.balsa.raft.remote.http.Request;
@@ -80,7 +80,7 @@ public final class BatchRoute {
             batch = decode(request, Batch::decode);
             request.header(Withdrawal.HEADER).ifPresent(slow::withdraw);
             long queryTimeoutNanos =
-                    nanosOf(request, Batch.QUERY_TIMEOUT_HEADER).orElse(Patience.UNLIMITED_NANOS);
+                    nanosOf(request, Batch.QUERY_TIMEOUT_HEADER).orElse(ClientDeadline.UNLIMITED_NANOS);
             RouteShares.Ticket ticket = shares.open(batch.items(), request.body().length);
             try {
                 RunningBatch running = start(dispatcher, cores, batch, ticket, request);
@@ -126,17 +126,17 @@ public final class BatchRoute {
         }
     }
 
-    private static Optional<Patience> patienceOf(Request request) {
+    private static Optional<ClientDeadline> patienceOf(Request request) {
         return nanosOf(request, Batch.PATIENCE_HEADER)
-                .map(left ->
-                        new Patience(left, nanosOf(request, Batch.WAITED_HEADER).orElse(Patience.UNLIMITED_NANOS)));
+                .map(left -> new ClientDeadline(
+                        left, nanosOf(request, Batch.WAITED_HEADER).orElse(ClientDeadline.UNLIMITED_NANOS)));
     }
 
     private static Optional<Long> nanosOf(Request request, String header) {
         try {
             return request.header(header)
                     .map(millis -> TimeUnit.MILLISECONDS.toNanos(Math.max(-1, Long.parseLong(millis))))
-                    .map(nanos -> Math.min(nanos, Patience.UNLIMITED_NANOS));
+                    .map(nanos -> Math.min(nanos, ClientDeadline.UNLIMITED_NANOS));
         } catch (NumberFormatException _) {
             throw new HttpProblem(400, header + " must be a whole number of milliseconds");
         }

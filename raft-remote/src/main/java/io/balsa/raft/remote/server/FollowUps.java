@@ -1,7 +1,7 @@
 package io.balsa.raft.remote.server;
 
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.access.WatchDigest;
 import io.balsa.raft.internal.shared.session.SessionAnswer;
 import io.balsa.raft.remote.GroupQueries;
@@ -112,13 +112,13 @@ final class FollowUps {
         }
 
         private boolean watch(RaftNode node, SessionAnswer.Executed executed) {
-            NodeDoor door = NodeDoor.of(node);
-            if (!door.holdsWatches() || !slots.tryAcquire()) {
+            NodeAccess access = NodeAccess.of(node);
+            if (!access.holdsWatches() || !slots.tryAcquire()) {
                 return false;
             }
             CompletableFuture<Optional<byte[]>> watch;
             try {
-                watch = door.awaitDigestChangeFrom(
+                watch = access.awaitDigestChangeFrom(
                         executed.index(),
                         queries.map(each -> new GroupHandler(each, command.group())),
                         followUp.query(),

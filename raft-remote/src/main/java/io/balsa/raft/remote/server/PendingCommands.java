@@ -4,9 +4,9 @@ import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.internal.shared.access.DeferredWakeups;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.session.SessionRequest;
-import io.balsa.raft.internal.shared.support.Patience;
+import io.balsa.raft.internal.shared.support.ClientDeadline;
 import io.balsa.raft.remote.protocol.LargeCommands;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -68,7 +68,7 @@ final class PendingCommands {
     void propose(
             RaftNode node,
             byte[] request,
-            Patience patience,
+            ClientDeadline clientDeadline,
             DeferredWakeups wakeups,
             BiConsumer<byte[], @Nullable Throwable> onOutcome) {
         RaftStatus status = node.status();
@@ -76,7 +76,9 @@ final class PendingCommands {
         // leader.
         if (status.leader().isEmpty()
                 || !(SessionRequest.decode(ByteBuffer.wrap(request)) instanceof SessionRequest.Command command)) {
-            var _ = NodeDoor.of(node).proposeRemote(request, patience, wakeups).whenComplete(onOutcome);
+            var _ = NodeAccess.of(node)
+                    .proposeRemote(request, clientDeadline, wakeups)
+                    .whenComplete(onOutcome);
             return;
         }
         Key key = new Key(node, status.term(), command.session(), command.sequence());
@@ -86,7 +88,8 @@ final class PendingCommands {
             var _ = earlier.retry(maxRetries).whenComplete(onOutcome);
             return;
         }
-        Pending first = new Pending(command.command(), NodeDoor.of(node).proposeRemote(request, patience, wakeups));
+        Pending first =
+                new Pending(command.command(), NodeAccess.of(node).proposeRemote(request, clientDeadline, wakeups));
         pending.putIfAbsent(key, first);
         var _ = first.outcome.handle((result, failure) -> {
             pending.remove(key, first);

@@ -2,7 +2,7 @@ package io.balsa.raft.remote.server;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.internal.shared.access.DeferredWakeups;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.session.SessionAnswer;
 import io.balsa.raft.internal.shared.session.SessionOwners;
 import io.balsa.raft.internal.shared.session.SessionRefusal;
@@ -102,7 +102,7 @@ final class PermittedRequests {
             dispatcher.propose(sent.running, sent.index, sent.item, sent.node, wakeups);
             return;
         }
-        CompletableFuture<OptionalLong> lookup = NodeDoor.of(sent.node).sessionExpiry(session);
+        CompletableFuture<OptionalLong> lookup = NodeAccess.of(sent.node).sessionExpiry(session);
         sent.running.onClose(() -> lookup.cancel(false));
         var _ = lookup.whenComplete((expiry, failure) -> {
             if (failure != null) {

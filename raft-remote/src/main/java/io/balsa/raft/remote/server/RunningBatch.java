@@ -1,9 +1,9 @@
 package io.balsa.raft.remote.server;
 
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.access.StartedRead;
-import io.balsa.raft.internal.shared.support.Patience;
+import io.balsa.raft.internal.shared.support.ClientDeadline;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
@@ -55,7 +55,7 @@ public final class RunningBatch implements AutoCloseable {
     private final Reply directory;
     private final int items;
     private final long waitNanos;
-    private final Optional<Patience> patience; // empty if the request states none, as a batch of reads does
+    private final Optional<ClientDeadline> clientDeadline; // empty if the request states none, as a batch of reads does
     private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
     private final Map<Integer, Consumer<Reply>> beforeReplies = new ConcurrentHashMap<>(); // by item
     private final Map<RaftNode, Commands> commands = new HashMap<>(); // starting thread only
@@ -72,8 +72,8 @@ public final class RunningBatch implements AutoCloseable {
     private boolean wakeOnResult;
     private boolean closed;
 
-    RunningBatch(Batch batch, Optional<Patience> patience, ReplyBudget budget, Reply directory) {
-        this.patience = patience;
+    RunningBatch(Batch batch, Optional<ClientDeadline> clientDeadline, ReplyBudget budget, Reply directory) {
+        this.clientDeadline = clientDeadline;
         this.budget = budget;
         this.directory = directory;
         items = batch.items().size();
@@ -203,11 +203,11 @@ public final class RunningBatch implements AutoCloseable {
     }
 
     boolean isPatient() {
-        return patience.isPresent();
+        return clientDeadline.isPresent();
     }
 
-    Patience patience() {
-        return patience.orElse(Patience.UNSTATED);
+    ClientDeadline clientDeadline() {
+        return clientDeadline.orElse(ClientDeadline.UNSTATED);
     }
 
     void trackCommand(int index, Item item, RaftNode node) {
@@ -256,7 +256,7 @@ public final class RunningBatch implements AutoCloseable {
 
     private BitSet commandsInProgress() {
         BitSet inProgress = new BitSet();
-        boolean mayWait = ++expiredWaits * waitNanos < patience().leftNanos();
+        boolean mayWait = ++expiredWaits * waitNanos < clientDeadline().leftNanos();
         commands.forEach((node, own) -> {
             long before = own.appliedIndex;
             own.appliedIndex = node.status().appliedIndex();
@@ -278,7 +278,7 @@ public final class RunningBatch implements AutoCloseable {
 
     /** A long command stalls all nodes, and a backlog that all nodes share makes the followers unready. */
     private boolean onlyAwaitsLeader(RaftNode node) {
-        return NodeDoor.of(node).onlyAwaitsLeader(waitNanos);
+        return NodeAccess.of(node).onlyAwaitsLeader(waitNanos);
     }
 
     private synchronized boolean isAnswered(int item) {

@@ -3,7 +3,7 @@ package io.balsa.raft.remote.server;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.access.PollingOnlyException;
 import io.balsa.raft.remote.GroupQueries;
 import io.balsa.raft.remote.http.Caller;
@@ -106,14 +106,14 @@ public final class WatchDispatcher implements AutoCloseable {
     }
 
     private void watch(RunningBatch running, int index, Item item, RaftNode node, WatchBatch.Condition condition) {
-        NodeDoor door = NodeDoor.of(node);
-        if (!door.holdsWatches()) {
+        NodeAccess access = NodeAccess.of(node);
+        if (!access.holdsWatches()) {
             running.add(pollingOnly(index));
             return;
         }
         CompletableFuture<Optional<byte[]>> watch;
         try {
-            watch = door.awaitDigestChange(
+            watch = access.awaitDigestChange(
                     queries.map(each -> new GroupHandler(each, item.group())),
                     item.payload(),
                     condition.digest(),

@@ -17,9 +17,9 @@ import io.balsa.raft.internal.host.HostParts;
 import io.balsa.raft.internal.host.HostRuntime;
 import io.balsa.raft.internal.node.NodeRuntime;
 import io.balsa.raft.internal.runtime.agent.Agent;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.agent.Probe;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.remote.host.HostGroups;
 import io.balsa.raft.remote.server.Groups;
 import io.balsa.raft.storage.MemoryHostStorage;
@@ -212,21 +212,21 @@ final class Cluster {
         }
 
         private void start() {
-            Seams seams = new Seams(
+            NodeEnvironment environment = new NodeEnvironment(
                     new ServerClock(world, draws, -(1L << 40), 0), new Draws(draws.nextLong()), scheduler, Probe.NONE);
             List<Member> voters =
                     voters().stream().map(server -> member(server.number)).toList();
             if (workload.hosted()) {
-                startHost(seams, voters);
+                startHost(environment, voters);
             } else {
-                NodeRuntime node =
-                        build(MAIN_GROUP, Membership.ofVoters(voters), new MemoryStorage(), network.transport(), seams);
+                NodeRuntime node = build(
+                        MAIN_GROUP, Membership.ofVoters(voters), new MemoryStorage(), network.transport(), environment);
                 node.start();
                 groups = Groups.of(node);
             }
         }
 
-        private void startHost(Seams seams, List<Member> voters) {
+        private void startHost(NodeEnvironment environment, List<Member> voters) {
             HostParts.Limits limits = new HostParts.Limits(
                     1, Workload.APPLY_THREADS, 2, 256, workload.isCrowded() ? 0 : 128, group -> false, 8);
             HostRuntime host = new HostRuntime(
@@ -239,7 +239,7 @@ final class Cluster {
                             this::build,
                             group -> {},
                             limits),
-                    seams);
+                    environment);
             host.start();
             groups = new HostGroups(host);
             if (number == SPARE) {
@@ -251,7 +251,8 @@ final class Cluster {
             }
         }
 
-        private NodeRuntime build(int group, Membership initial, Storage storage, Transport transport, Seams seams) {
+        private NodeRuntime build(
+                int group, Membership initial, Storage storage, Transport transport, NodeEnvironment environment) {
             NodeParts parts = new NodeParts(
                     workload.hosted() ? NodeIdentity.groupName(NAME, group) : NAME,
                     member(number).id(),
@@ -265,12 +266,12 @@ final class Cluster {
                     NodeParts.Options.DEFAULT);
             NodeRuntime node = new NodeRuntime(
                     parts,
-                    new Seams(
-                            seams.clock(),
+                    new NodeEnvironment(
+                            environment.clock(),
                             new Draws(draws.nextLong()),
-                            seams.scheduler(),
-                            seams.probe(),
-                            seams.hosting()),
+                            environment.scheduler(),
+                            environment.probe(),
+                            environment.hosting()),
                     LEVELS);
             replicas.put(group, node);
             return node;

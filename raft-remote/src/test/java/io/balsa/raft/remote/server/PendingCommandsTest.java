@@ -10,7 +10,7 @@ import io.balsa.raft.internal.shared.access.DeferredWakeups;
 import io.balsa.raft.internal.shared.session.SessionAnswer;
 import io.balsa.raft.internal.shared.session.SessionRefusal;
 import io.balsa.raft.internal.shared.session.SessionRequest;
-import io.balsa.raft.internal.shared.support.Patience;
+import io.balsa.raft.internal.shared.support.ClientDeadline;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -98,7 +98,7 @@ class PendingCommandsTest {
             commands.propose(
                     node,
                     request.encode(),
-                    Patience.UNSTATED,
+                    ClientDeadline.UNSTATED,
                     wakeups,
                     (answer, failure) -> outcome.complete(failure == null ? SessionAnswer.decode(answer) : failure));
         }

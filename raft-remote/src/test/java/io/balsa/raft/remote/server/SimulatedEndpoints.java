@@ -1,6 +1,6 @@
 package io.balsa.raft.remote.server;
 
-import io.balsa.raft.internal.shared.support.Patience;
+import io.balsa.raft.internal.shared.support.ClientDeadline;
 import io.balsa.raft.remote.client.Environment;
 import io.balsa.raft.remote.client.Environment.Ending;
 import io.balsa.raft.remote.http.Caller;
@@ -89,10 +89,10 @@ public final class SimulatedEndpoints {
                     URI address,
                     byte[] batch,
                     long timeoutNanos,
-                    Patience patience,
+                    ClientDeadline clientDeadline,
                     Consumer<List<Reply>> onReplies,
                     Consumer<Ending> onEnd) {
-                return exchange(address, batch, Optional.of(patience), onReplies, onEnd);
+                return exchange(address, batch, Optional.of(clientDeadline), onReplies, onEnd);
             }
         };
     }
@@ -100,13 +100,13 @@ public final class SimulatedEndpoints {
     private Runnable exchange(
             URI address,
             byte[] batch,
-            Optional<Patience> patience,
+            Optional<ClientDeadline> clientDeadline,
             Consumer<List<Reply>> onReplies,
             Consumer<Ending> onEnd) {
         Exchange exchange = new Exchange(Batch.decode(batch), onReplies, onEnd);
         world.in(
                 draws.between(MILLI / 10, MILLI),
-                () -> exchange.arrive(endpoints.get(address.getPort() - 1), batch.length, patience));
+                () -> exchange.arrive(endpoints.get(address.getPort() - 1), batch.length, clientDeadline));
         return () -> exchange.end(Ending.Kind.BROKEN);
     }
 
@@ -124,13 +124,14 @@ public final class SimulatedEndpoints {
             this.onEnd = onEnd;
         }
 
-        void arrive(Endpoint endpoint, int bytes, Optional<Patience> patience) {
+        void arrive(Endpoint endpoint, int bytes, Optional<ClientDeadline> clientDeadline) {
             RouteShares.Ticket ticket = endpoint.shares.open(batch.items(), bytes);
             Dispatcher.Submitter submitter = BatchRoute.within(ticket, endpoint.dispatcher);
-            running = endpoint.dispatcher.start(batch, CALLER, patience, (started, index, item, node, wakeups) -> {
-                started.beforeReply(index, reply -> writeSoon());
-                submitter.submit(started, index, item, node, wakeups);
-            });
+            running =
+                    endpoint.dispatcher.start(batch, CALLER, clientDeadline, (started, index, item, node, wakeups) -> {
+                        started.beforeReply(index, reply -> writeSoon());
+                        submitter.submit(started, index, item, node, wakeups);
+                    });
             running.onClose(ticket::close);
             writeSoon();
             world.in(batch.waitMillis() * MILLI, this::expire);

@@ -6,7 +6,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.plan.AdminAction;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
@@ -37,7 +37,7 @@ final class IllegalRequests {
      * leave no usable quorum. The result is empty if that voter is already demoted, or if a new leader might be unaware
      * of the loss.
      */
-    static Optional<AdminRequest> removeIntactVoters(RaftStatus leader, long term, Notice.StoreLost lost) {
+    static Optional<AdminRequest> removeIntactVoters(RaftStatus leader, long term, CoreEvent.StoreLost lost) {
         Membership current = leader.membership();
         NodeId self = leader.identity().node();
         boolean leaderKnowsLoss = leader.term() == term && current.storeOf(lost.peer()) == lost.knownStoreId();

@@ -3,8 +3,8 @@ package io.balsa.raft.testkit.cluster;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.message.Heartbeat;
@@ -140,18 +140,18 @@ final class LeaderTerm {
         }
     }
 
-    /** Notes the heartbeats, and checks N8. If an operator's request ended just before the policy's change, this Ready has the notice that says so. */
+    /** Notes the heartbeats, and checks N8. If an operator's request ended just before the policy's change, this Ready has the core event that says so. */
     void onReady(Ready ready) {
         for (Message message : ready.messages()) {
             if (message instanceof Heartbeat heartbeat) {
                 sentRound = heartbeat.round();
             }
         }
-        for (Notice notice : ready.notices()) {
-            switch (notice) {
-                case Notice.ChangeDone done -> onAnswered(done.request());
-                case Notice.ChangeRefused refused -> onAnswered(refused.request());
-                case Notice.ChangeUnknown unknown -> onAnswered(unknown.request());
+        for (CoreEvent coreEvent : ready.coreEvents()) {
+            switch (coreEvent) {
+                case CoreEvent.ChangeDone done -> onAnswered(done.request());
+                case CoreEvent.ChangeRefused refused -> onAnswered(refused.request());
+                case CoreEvent.ChangeUnknown unknown -> onAnswered(unknown.request());
                 default -> {}
             }
         }

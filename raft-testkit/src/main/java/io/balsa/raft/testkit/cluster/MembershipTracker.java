@@ -4,7 +4,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.storage.EntryKind;
@@ -99,8 +99,8 @@ final class MembershipTracker {
         for (EntryRun run : ready.entries()) {
             onAppended(log, run);
         }
-        for (Notice notice : ready.notices()) {
-            if (notice instanceof Notice.RoleChanged change && change.role() == RaftRole.LEADER) {
+        for (CoreEvent coreEvent : ready.coreEvents()) {
+            if (coreEvent instanceof CoreEvent.RoleChanged change && change.role() == RaftRole.LEADER) {
                 lastTermLedBy.merge(id, change.term(), Math::max);
             }
         }

@@ -4,7 +4,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.testkit.coverage.PolicyCounter;
 import io.balsa.raft.testkit.draws.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
@@ -145,7 +145,7 @@ final class Operator {
      * Called when a leader finds that a voter lost its store. The leader demotes that voter at its next heartbeat. If
      * this operator has sent illegal requests before, it tries to remove the intact voters before that heartbeat.
      */
-    void onStoreLost(SimulatedServer leader, Notice.StoreLost lost) {
+    void onStoreLost(SimulatedServer leader, CoreEvent.StoreLost lost) {
         if (lastIllegalAction.isPresent() && !ended) {
             AdminAction adminAction = lastIllegalAction.get();
             long term = leader.term();
@@ -154,7 +154,8 @@ final class Operator {
         }
     }
 
-    private void removeIntactVoters(AdminAction adminAction, SimulatedServer leader, long term, Notice.StoreLost lost) {
+    private void removeIntactVoters(
+            AdminAction adminAction, SimulatedServer leader, long term, CoreEvent.StoreLost lost) {
         if (leader.node().isPresent() && !ended) {
             RaftNode node = leader.node().get();
             Optional<AdminRequest> request = IllegalRequests.removeIntactVoters(node.status(), term, lost);

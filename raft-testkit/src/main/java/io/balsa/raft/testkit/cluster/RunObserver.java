@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.message.HeartbeatReply;
@@ -390,20 +390,20 @@ final class RunObserver implements SimulatedNetwork.Watcher {
             if (plan.has(Trait.VALIDATOR)) {
                 InvalidCommands.checkAppended(server, ready);
             }
-            for (Notice notice : ready.notices()) {
-                switch (notice) {
-                    case Notice.RoleChanged change
+            for (CoreEvent coreEvent : ready.coreEvents()) {
+                switch (coreEvent) {
+                    case CoreEvent.RoleChanged change
                     when change.role() == RaftRole.LEADER -> {
                         oracle.fullCheck();
                         nemesis().onLeader(server);
                         operator().onLeader();
                         witnesses.ifPresent(own -> own.onLeader(server));
                     }
-                    case Notice.MembershipChanged change
+                    case CoreEvent.MembershipChanged change
                     when change.membership().isJoint() ->
                         operator().onJointMembership(server, ready.role() == RaftRole.LEADER);
-                    case Notice.StoreLost lost -> operator().onStoreLost(server, lost);
-                    case Notice.LeaseReady _ -> nemesis().onLeaseGranted(server);
+                    case CoreEvent.StoreLost lost -> operator().onStoreLost(server, lost);
+                    case CoreEvent.LeaseReady _ -> nemesis().onLeaseGranted(server);
                     default -> {}
                 }
             }

@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.SnapshotWork;
 import io.balsa.raft.storage.EntryRun;
@@ -40,16 +40,16 @@ final class TraceWriter {
         for (EntryRun run : ready.entries()) {
             world.log(server, () -> "appends " + run);
         }
-        for (Notice notice : ready.notices()) {
-            switch (notice) {
-                case Notice.RoleChanged change -> world.log(server, () -> describe(change));
-                case Notice.ReadFailed failed -> world.log(server, () -> "cannot serve a read: " + failed.reason());
-                case Notice.MembershipChanged change ->
+        for (CoreEvent coreEvent : ready.coreEvents()) {
+            switch (coreEvent) {
+                case CoreEvent.RoleChanged change -> world.log(server, () -> describe(change));
+                case CoreEvent.ReadFailed failed -> world.log(server, () -> "cannot serve a read: " + failed.reason());
+                case CoreEvent.MembershipChanged change ->
                     world.log(
                             server,
                             () -> "has the membership " + describe(change.membership()) + " from " + change.index()
                                     + " on");
-                case Notice.StoreLost lost ->
+                case CoreEvent.StoreLost lost ->
                     world.log(server, () -> "finds that " + lost.peer() + " has a new store id");
                 default -> {}
             }
@@ -72,7 +72,7 @@ final class TraceWriter {
                 + (membership.learners().isEmpty() ? "" : ", learners " + membership.learners());
     }
 
-    private static String describe(Notice.RoleChanged change) {
+    private static String describe(CoreEvent.RoleChanged change) {
         String inTerm = " in term " + change.term();
         return switch (change.role()) {
             case LEADER -> "LEADS" + inTerm;

@@ -5,8 +5,8 @@ import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
@@ -199,7 +199,7 @@ public final class CoverageWatch {
     // --- requests ---
 
     /**
-     * Records a refused admin request. Only refused snapshot requests depend on this, because the core's notices report
+     * Records a refused admin request. Only refused snapshot requests depend on this, because the core's core events report
      * the other refusals too.
      */
     public void onAdminRequestRefused(ChangeRefusal reason) {
@@ -304,17 +304,17 @@ public final class CoverageWatch {
         onEntries(server, ready);
         onCommitted(server, ready);
         memberships.onReady(server, ready);
-        for (Notice notice : ready.notices()) {
-            marks.onNotice(notice);
-            switch (notice) {
-                case Notice.RoleChanged change -> elections.onRoleChanged(server, change, byNumber);
-                case Notice.Appended appended ->
+        for (CoreEvent coreEvent : ready.coreEvents()) {
+            marks.onCoreEvent(coreEvent);
+            switch (coreEvent) {
+                case CoreEvent.RoleChanged change -> elections.onRoleChanged(server, change, byNumber);
+                case CoreEvent.Appended appended ->
                     server.lastProposedIndex = appended.firstIndex() + appended.count() - 1;
-                case Notice.ReadReady _ ->
+                case CoreEvent.ReadReady _ ->
                     coverage.count(
                             ready.role() == RaftRole.LEADER ? Counter.READS_BY_INDEX : Counter.READS_BY_FOLLOWERS);
-                case Notice.TransferDone _ -> coverage.count(Counter.TRANSFERS);
-                case Notice.ChangeRefused refused
+                case CoreEvent.TransferDone _ -> coverage.count(Counter.TRANSFERS);
+                case CoreEvent.ChangeRefused refused
                 when refused.reason() == ChangeRefusal.TRANSFER_TIMED_OUT -> coverage.count(Counter.TRANSFERS_ABORTED);
                 default -> {}
             }

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.coverage;
 
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -39,7 +39,7 @@ final class ElectionCounts {
         term(term).contested = true;
     }
 
-    void onRoleChanged(WatchedServer server, Notice.RoleChanged change, Iterable<WatchedServer> all) {
+    void onRoleChanged(WatchedServer server, CoreEvent.RoleChanged change, Iterable<WatchedServer> all) {
         boolean won = change.role() == RaftRole.LEADER && server.role != RaftRole.LEADER;
         if (server.candidacyTerm > 0
                 && (change.role() != RaftRole.CANDIDATE || change.term() != server.candidacyTerm)) {

@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.coverage;
 
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 
 /**
  * Records the marks of inputs, notices and roles. Adding a kind of event breaks the compilation of this class until the
@@ -28,7 +28,7 @@ final class EventMarks {
                 });
     }
 
-    private void onRefusal(Notice.Refusal refusal) {
+    private void onRefusal(CoreEvent.Refusal refusal) {
         coverage.see(
                 switch (refusal) {
                     case NOT_LEADER -> Mark.REFUSAL_NOT_LEADER;
@@ -108,41 +108,41 @@ final class EventMarks {
         }
     }
 
-    void onNotice(Notice notice) {
-        switch (notice) {
-            case Notice.Appended _ -> coverage.see(Mark.NOTICE_APPENDED);
-            case Notice.ProposalsRefused refused -> onProposalsRefused(refused);
-            case Notice.ReadReady _ -> coverage.see(Mark.NOTICE_READ_READY);
-            case Notice.ReadFailed failed -> onReadFailed(failed);
-            case Notice.RoleChanged changed -> onRoleChanged(changed);
-            case Notice.MembershipChanged _ -> coverage.see(Mark.NOTICE_MEMBERSHIP_CHANGED);
-            case Notice.LeaseReady _ -> coverage.see(Mark.NOTICE_LEASE_READY);
-            case Notice.ChangeDone _ -> coverage.see(Mark.NOTICE_CHANGE_DONE);
-            case Notice.ChangeRefused refused -> onChangeRefused(refused);
-            case Notice.ChangeUnknown _ -> coverage.see(Mark.NOTICE_CHANGE_UNKNOWN);
-            case Notice.TransferDone _ -> coverage.see(Mark.NOTICE_TRANSFER_DONE);
-            case Notice.PeerSilence _ -> coverage.see(Mark.NOTICE_PEER_SILENCE);
-            case Notice.StoreLost _ -> coverage.see(Mark.NOTICE_STORE_LOST);
+    void onCoreEvent(CoreEvent coreEvent) {
+        switch (coreEvent) {
+            case CoreEvent.Appended _ -> coverage.see(Mark.NOTICE_APPENDED);
+            case CoreEvent.ProposalsRefused refused -> onProposalsRefused(refused);
+            case CoreEvent.ReadReady _ -> coverage.see(Mark.NOTICE_READ_READY);
+            case CoreEvent.ReadFailed failed -> onReadFailed(failed);
+            case CoreEvent.RoleChanged changed -> onRoleChanged(changed);
+            case CoreEvent.MembershipChanged _ -> coverage.see(Mark.NOTICE_MEMBERSHIP_CHANGED);
+            case CoreEvent.LeaseReady _ -> coverage.see(Mark.NOTICE_LEASE_READY);
+            case CoreEvent.ChangeDone _ -> coverage.see(Mark.NOTICE_CHANGE_DONE);
+            case CoreEvent.ChangeRefused refused -> onChangeRefused(refused);
+            case CoreEvent.ChangeUnknown _ -> coverage.see(Mark.NOTICE_CHANGE_UNKNOWN);
+            case CoreEvent.TransferDone _ -> coverage.see(Mark.NOTICE_TRANSFER_DONE);
+            case CoreEvent.PeerSilence _ -> coverage.see(Mark.NOTICE_PEER_SILENCE);
+            case CoreEvent.StoreLost _ -> coverage.see(Mark.NOTICE_STORE_LOST);
         }
     }
 
-    private void onProposalsRefused(Notice.ProposalsRefused notice) {
+    private void onProposalsRefused(CoreEvent.ProposalsRefused coreEvent) {
         coverage.see(Mark.NOTICE_PROPOSALS_REFUSED);
-        onRefusal(notice.reason());
+        onRefusal(coreEvent.reason());
     }
 
-    private void onReadFailed(Notice.ReadFailed notice) {
+    private void onReadFailed(CoreEvent.ReadFailed coreEvent) {
         coverage.see(Mark.NOTICE_READ_FAILED);
-        onRefusal(notice.reason());
+        onRefusal(coreEvent.reason());
     }
 
-    private void onRoleChanged(Notice.RoleChanged notice) {
+    private void onRoleChanged(CoreEvent.RoleChanged coreEvent) {
         coverage.see(Mark.NOTICE_ROLE_CHANGED);
-        onRole(notice.role());
+        onRole(coreEvent.role());
     }
 
-    private void onChangeRefused(Notice.ChangeRefused notice) {
+    private void onChangeRefused(CoreEvent.ChangeRefused coreEvent) {
         coverage.see(Mark.NOTICE_CHANGE_REFUSED);
-        onRefusal(notice.reason());
+        onRefusal(coreEvent.reason());
     }
 }

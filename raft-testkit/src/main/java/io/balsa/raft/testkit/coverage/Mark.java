@@ -6,7 +6,7 @@ import java.util.Locale;
  * The kinds of events at a node's interfaces. A sweep must see each one: an unseen mark is dead code or a gap in the
  * simulation.
  *
- * <p>A mark's name has two parts. {@code NOTICE_READ_READY} marks the subtype {@code Notice.ReadReady}, and {@code
+ * <p>A mark's name has two parts. {@code NOTICE_READ_READY} marks the subtype {@code CoreEvent.ReadReady}, and {@code
  * CHANGE_REFUSAL_LAGS} the constant {@code ChangeRefusal.LAGS}. {@code SENT} and {@code RECEIVED} mark messages. Sweeps
  * print the names, so the names must not change.
  */

@@ -103,7 +103,7 @@ final class ElectionEligibility {
         commitIndex = core.commitIndex();
     }
 
-    /** Records a notice that a membership without this server was committed at this index. */
+    /** Records a core event that a membership without this server was committed at this index. */
     private void onRemovalNotice(RaftCore core, long removedAt) {
         isRemoved |= removedAt > 0 && removedAt >= core.membershipIndex();
     }

@@ -3,7 +3,7 @@ package io.balsa.raft.testkit.oracle;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -158,8 +158,8 @@ final class MembershipRules {
         if (ready.role() != view.role) {
             return true;
         }
-        for (Notice notice : ready.notices()) {
-            if (notice instanceof Notice.RoleChanged) {
+        for (CoreEvent coreEvent : ready.coreEvents()) {
+            if (coreEvent instanceof CoreEvent.RoleChanged) {
                 return true;
             }
         }

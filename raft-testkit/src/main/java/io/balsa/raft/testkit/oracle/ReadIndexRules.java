@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.ReadReply;
@@ -30,16 +30,16 @@ final class ReadIndexRules {
     }
 
     void onReady(ServerView view, Ready ready) {
-        for (Notice notice : ready.notices()) {
-            switch (notice) {
-                case Notice.ReadReady read -> {
+        for (CoreEvent coreEvent : ready.coreEvents()) {
+            switch (coreEvent) {
+                case CoreEvent.ReadReady read -> {
                     requireFreshIndex("R2", view, read.read(), read.index());
                     if (ready.role() == RaftRole.LEADER) {
                         requireOwnCommit(view, ready.term());
                     }
                 }
-                case Notice.LeaseReady read -> onLeaseReady(view, ready, read);
-                case Notice.ReadFailed read -> view.commitIndexAtRequest.remove(read.read());
+                case CoreEvent.LeaseReady read -> onLeaseReady(view, ready, read);
+                case CoreEvent.ReadFailed read -> view.commitIndexAtRequest.remove(read.read());
                 default -> {}
             }
         }
@@ -53,7 +53,7 @@ final class ReadIndexRules {
         }
     }
 
-    private void onLeaseReady(ServerView view, Ready ready, Notice.LeaseReady read) {
+    private void onLeaseReady(ServerView view, Ready ready, CoreEvent.LeaseReady read) {
         // After a pause inside its cycle, the core may offer a lease that has expired. The node must not use it, which
         // SafetyOracle.onLeaseUsed checks.
         boolean expiredInPause = view.cyclePauseEndNanos.stream().anyMatch(end -> read.untilNanos() - end <= 0);

@@ -3,8 +3,8 @@ package io.balsa.raft.testkit.oracle;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.message.Heartbeat;
@@ -127,10 +127,10 @@ final class ReadRules {
                 default -> {}
             }
         }
-        for (Notice notice : ready.notices()) {
-            if (notice instanceof Notice.ReadReady read) {
+        for (CoreEvent coreEvent : ready.coreEvents()) {
+            if (coreEvent instanceof CoreEvent.ReadReady read) {
                 requireConfirmed(new ReadId(self, read.read()));
-            } else if (notice instanceof Notice.LeaseReady read && core.role() == RaftRole.LEADER) {
+            } else if (coreEvent instanceof CoreEvent.LeaseReady read && core.role() == RaftRole.LEADER) {
                 requireLease(read);
             }
         }
@@ -150,7 +150,7 @@ final class ReadRules {
         }
     }
 
-    private void requireLease(Notice.LeaseReady read) {
+    private void requireLease(CoreEvent.LeaseReady read) {
         long latest = 0;
         for (Membership membership : memberships) {
             latest = Math.max(latest, latestConfirmed(membership));

@@ -4,8 +4,8 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.PeerProgress;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
@@ -410,8 +410,8 @@ public final class SafetyOracle implements ServerEvents {
                 && view.elections.isPresent()) { // only with a real core: scripted tests may promote any server
             view.catchUp.onAppended(ready, this::view);
         }
-        for (Notice notice : ready.notices()) {
-            if (notice instanceof Notice.RoleChanged changed && changed.role() == RaftRole.LEADER) {
+        for (CoreEvent coreEvent : ready.coreEvents()) {
+            if (coreEvent instanceof CoreEvent.RoleChanged changed && changed.role() == RaftRole.LEADER) {
                 termLeaders.onLeader(view, changed.term());
                 view.catchUp.clear();
             }

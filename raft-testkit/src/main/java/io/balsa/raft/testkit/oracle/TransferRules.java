@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.Readiness;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.message.HeartbeatReply;
@@ -88,13 +88,13 @@ final class TransferRules {
         boolean hasRequestEnded = false;
         boolean hasServedLease = false;
         boolean hasRefusedCommands = false;
-        for (Notice notice : ready.notices()) {
-            switch (notice) {
-                case Notice.ChangeRefused refused -> hasRequestEnded |= requests.remove(refused.request()) != null;
-                case Notice.TransferDone done -> hasRequestEnded |= requests.remove(done.request()) != null;
-                case Notice.ProposalsRefused refused ->
-                    hasRefusedCommands |= refused.reason() == Notice.Refusal.TRANSFER_IN_PROGRESS;
-                default -> hasServedLease |= notice instanceof Notice.LeaseReady;
+        for (CoreEvent coreEvent : ready.coreEvents()) {
+            switch (coreEvent) {
+                case CoreEvent.ChangeRefused refused -> hasRequestEnded |= requests.remove(refused.request()) != null;
+                case CoreEvent.TransferDone done -> hasRequestEnded |= requests.remove(done.request()) != null;
+                case CoreEvent.ProposalsRefused refused ->
+                    hasRefusedCommands |= refused.reason() == CoreEvent.Refusal.TRANSFER_IN_PROGRESS;
+                default -> hasServedLease |= coreEvent instanceof CoreEvent.LeaseReady;
             }
         }
         if (staysLeader && !hasRequestEnded) {

@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.internal.core.message.Greeting;
+import io.balsa.raft.internal.core.message.JoinProbe;
 import io.balsa.raft.internal.core.message.LeaderReply;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.MessageCodec;
@@ -23,7 +23,7 @@ import java.util.Set;
 
 /**
  * Derives from the delivered frames which stores of one group have heard of its history, and checks that they vote for no empty
- * candidate (H3). It never asks a node, because a node that ignores the evidence would deny having seen any. It reads the stamps as
+ * candidate (H3). It never asks a node, because a node that ignores the evidence would deny having seen any. It reads the headers as
  * {@code docs/internals/peer-messages.md} specifies them.
  */
 public final class InformedStores {
@@ -31,7 +31,7 @@ public final class InformedStores {
     /** The time that a node has to handle a frame and store the evidence. */
     private static final long STORING_NANOS = 100_000_000;
 
-    // The layout of a stamp.
+    // The layout of a header.
     private static final int HISTORY_AT = 2;
     private static final int FORK_COUNT_AT = HISTORY_AT + 9;
     private static final int FORK_BYTES = 24;
@@ -118,9 +118,10 @@ public final class InformedStores {
         }
         boolean isNews = false;
         if (group == ReleasedEncodings.JOIN_GROUP) {
-            isNews = ReleasedEncodings.decodeJoinMessage(payload.duplicate()).orElse(null) instanceof Greeting greeting
-                    && greeting.sender().id().equals(from)
-                    && namesHistory(greeting.stamp().slice());
+            isNews =
+                    ReleasedEncodings.decodeJoinMessage(payload.duplicate()).orElse(null) instanceof JoinProbe joinProbe
+                            && joinProbe.sender().id().equals(from)
+                            && namesHistory(joinProbe.header().slice());
         } else if (group == 0) {
             Message message = MessageCodec.decode(payload.duplicate());
             if (message instanceof RequestVote request && request.last().index() == 0) {
@@ -156,9 +157,9 @@ public final class InformedStores {
         }
     }
 
-    /** Whether the frame's stamp says that its sender has the history committed, or has heard of it. */
+    /** Whether the frame's header says that its sender has the history committed, or has heard of it. */
     private boolean namesHistory(ByteBuffer frame) {
-        int size = MessageCodec.stampBytes(frame);
+        int size = MessageCodec.headerBytes(frame);
         if (size == 0) {
             return false;
         }

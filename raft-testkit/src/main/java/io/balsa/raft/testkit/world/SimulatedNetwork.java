@@ -143,16 +143,16 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * Delivers a message now, unless its link is cut. The message gets the stamp (the header with the history id) of
-     * the link's latest frame, because a node that enforces history ids drops frames without a stamp.
+     * Delivers a message now, unless its link is cut. The message gets the header, with the history id, of
+     * the link's latest frame, because a node that enforces history ids drops frames without a header.
      */
     public void redeliver(Message message) {
         int link = link((int) message.from().value(), (int) message.to().value());
         ByteBuffer last = Objects.requireNonNullElse(lastFrames[link], ByteBuffer.allocate(0));
-        ByteBuffer stamp = last.slice(last.position(), MessageCodec.stampBytes(last));
+        ByteBuffer header = last.slice(last.position(), MessageCodec.headerBytes(last));
         ByteBuffer body = new Frame(0, Lane.BULK, MessageCodec.encode(message)).joined();
-        ByteBuffer payload = ByteBuffer.allocate(stamp.remaining() + body.remaining());
-        deliver(link, null, payload.put(stamp).put(body).flip(), message, 0);
+        ByteBuffer payload = ByteBuffer.allocate(header.remaining() + body.remaining());
+        deliver(link, null, payload.put(header).put(body).flip(), message, 0);
     }
 
     /** Drops all messages on these links until the cut is healed. */
@@ -340,7 +340,7 @@ public final class SimulatedNetwork {
         }
         int link = link(from, to);
         lastFrames[link] = payload.duplicate();
-        Fate fate = fate(link, payload.get(MessageCodec.stampBytes(payload) + KIND_OFFSET));
+        Fate fate = fate(link, payload.get(MessageCodec.headerBytes(payload) + KIND_OFFSET));
         if (fate.lost()) {
             watcher.onLost(message);
             return;

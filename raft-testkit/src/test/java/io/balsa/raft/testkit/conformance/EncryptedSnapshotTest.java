@@ -12,7 +12,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.fixtures.nodes.Counter;
 import io.balsa.raft.fixtures.nodes.Nodes;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.storage.ForwardingStorage;
 import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.LogPosition;
@@ -166,7 +166,7 @@ class EncryptedSnapshotTest {
     void aNewMemberInstallsTheLeadersSnapshot() {
         RaftNode leader = start(new Counter(), new MemoryStorage());
         long index = countAndSnapshot(nodes.leader()).index();
-        await().until(() -> NodeDoor.of(leader).diagnosis().orElseThrow().firstLogIndex() > 1);
+        await().until(() -> NodeAccess.of(leader).diagnosis().orElseThrow().firstLogIndex() > 1);
         Counter counter = new Counter();
         RaftNode learner = nodes.start(
                 nodes.builder(2, 1).join().stateMachine(counter).storage(new Encrypting(FileStorage.open(directory))));

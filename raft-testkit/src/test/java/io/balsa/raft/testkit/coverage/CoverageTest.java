@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.message.AfterSync;
 import io.balsa.raft.internal.core.message.HistoryMessage;
 import io.balsa.raft.internal.core.message.Message;
@@ -105,8 +105,8 @@ class CoverageTest {
                 kinds.add(mark("INPUT", name));
             }
         }
-        for (Class<?> notice : Notice.class.getPermittedSubclasses()) {
-            kinds.add(mark("NOTICE", notice.getSimpleName()));
+        for (Class<?> coreEvent : CoreEvent.class.getPermittedSubclasses()) {
+            kinds.add(mark("NOTICE", coreEvent.getSimpleName()));
         }
         for (Class<?> message : messages()) {
             String name = message.getSimpleName()
@@ -115,7 +115,7 @@ class CoverageTest {
             kinds.add(mark("SENT", name));
             kinds.add(mark("RECEIVED", name));
         }
-        Arrays.stream(Notice.Refusal.values()).forEach(refusal -> kinds.add("REFUSAL_" + refusal));
+        Arrays.stream(CoreEvent.Refusal.values()).forEach(refusal -> kinds.add("REFUSAL_" + refusal));
         Arrays.stream(ChangeRefusal.values()).forEach(refusal -> kinds.add("CHANGE_REFUSAL_" + refusal));
         Arrays.stream(RaftRole.values()).forEach(role -> kinds.add("ROLE_" + role));
         for (Class<?> answer : SessionAnswer.class.getPermittedSubclasses()) {

@@ -8,8 +8,8 @@ import static io.balsa.raft.testkit.oracle.ScriptedCluster.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.message.Heartbeat;
 import io.balsa.raft.internal.core.message.PreVote;
@@ -86,21 +86,21 @@ class CoverageWatchTest {
     void changesInFlight() {
         cluster.ready(1, LEADER, 1)
                 .announcesRole()
-                .notifies(new Notice.Appended(/* batch= */ 1, /* firstIndex= */ 1, /* term= */ 1, /* count= */ 2))
+                .notifies(new CoreEvent.Appended(/* batch= */ 1, /* firstIndex= */ 1, /* term= */ 1, /* count= */ 2))
                 .runWithoutSync();
         cluster.ready(2, LEADER, 2)
                 .announcesRole()
-                .notifies(new Notice.Appended(/* batch= */ 1, /* firstIndex= */ 3, /* term= */ 2, /* count= */ 1))
+                .notifies(new CoreEvent.Appended(/* batch= */ 1, /* firstIndex= */ 3, /* term= */ 2, /* count= */ 1))
                 .runWithoutSync(); // server 1 keeps leading
         cluster.watch.onCrash(N2);
         cluster.ready(3, LEADER, 3)
                 .announcesRole()
-                .notifies(new Notice.Appended(/* batch= */ 1, /* firstIndex= */ 4, /* term= */ 3, /* count= */ 1))
+                .notifies(new CoreEvent.Appended(/* batch= */ 1, /* firstIndex= */ 4, /* term= */ 3, /* count= */ 1))
                 .runWithoutSync(); // server 2 has crashed
         cluster.ready(3, LEADER, 3).commits(4).runWithoutSync();
         cluster.ready(4, LEADER, 4)
                 .announcesRole()
-                .notifies(new Notice.Appended(/* batch= */ 1, /* firstIndex= */ 5, /* term= */ 4, /* count= */ 1))
+                .notifies(new CoreEvent.Appended(/* batch= */ 1, /* firstIndex= */ 5, /* term= */ 4, /* count= */ 1))
                 .runWithoutSync(); // nothing was in flight
         cluster.ready(4, FOLLOWER, 5).announcesRole().runWithoutSync();
         cluster.ready(5, LEADER, 6).announcesRole().runWithoutSync(); // server 4 has stepped down

@@ -13,7 +13,7 @@ import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.message.PreVote;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -130,9 +130,9 @@ class MembershipCountsTest {
     @DisplayName("transfers that succeeded or timed out, but no other refusals")
     void transfers() {
         cluster.ready(1, FOLLOWER, 1)
-                .notifies(new Notice.TransferDone(1, NodeId.of(2)))
-                .notifies(new Notice.ChangeRefused(2, ChangeRefusal.TRANSFER_TIMED_OUT))
-                .notifies(new Notice.ChangeRefused(3, ChangeRefusal.NOT_LEADER))
+                .notifies(new CoreEvent.TransferDone(1, NodeId.of(2)))
+                .notifies(new CoreEvent.ChangeRefused(2, ChangeRefusal.TRANSFER_TIMED_OUT))
+                .notifies(new CoreEvent.ChangeRefused(3, ChangeRefusal.NOT_LEADER))
                 .runWithoutSync();
 
         assertThat(count(Counter.TRANSFERS)).isEqualTo(1);

@@ -10,8 +10,8 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.message.AppendEntries;
 import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
@@ -118,7 +118,7 @@ class OracleSpeedTest {
                 Optional.empty(),
                 List.of(noOp(1, 1)),
                 List.of(),
-                List.of(new Notice.RoleChanged(RaftRole.LEADER, 1, Optional.of(leader))),
+                List.of(new CoreEvent.RoleChanged(RaftRole.LEADER, 1, Optional.of(leader))),
                 new Ready.Status(
                         RaftRole.LEADER, /* term= */ 1, Optional.of(leader), /* commitIndex= */ 0, /* lastIndex= */ 1));
         oracle.onReady(

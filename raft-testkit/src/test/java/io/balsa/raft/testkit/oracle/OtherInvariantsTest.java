@@ -14,8 +14,8 @@ import io.balsa.raft.PipelineConfig;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.message.AppendEntries;
 import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
 import io.balsa.raft.internal.core.message.AppendEntriesRejected;
@@ -54,11 +54,11 @@ class OtherInvariantsTest {
             cluster.oracle.onStep(N2, new Input.ReadRequested(1));
 
             assertThatCode(() -> {
-                        cluster.step(N1).notifies(new Notice.ReadReady(1, 3)).runWithoutSync();
+                        cluster.step(N1).notifies(new CoreEvent.ReadReady(1, 3)).runWithoutSync();
                         cluster.step(N1)
                                 .sends(new ReadReply(/* term= */ 1, N1, N2, /* id= */ 77, /* index= */ 3))
                                 .runWithoutSync();
-                        cluster.step(N2).notifies(new Notice.ReadReady(1, 3)).runWithoutSync();
+                        cluster.step(N2).notifies(new CoreEvent.ReadReady(1, 3)).runWithoutSync();
                     })
                     .doesNotThrowAnyException();
         }
@@ -71,7 +71,9 @@ class OtherInvariantsTest {
 
             assertViolates(
                     "R2",
-                    () -> cluster.step(N2).notifies(new Notice.ReadReady(1, 2)).runWithoutSync());
+                    () -> cluster.step(N2)
+                            .notifies(new CoreEvent.ReadReady(1, 2))
+                            .runWithoutSync());
         }
 
         @Test
@@ -79,11 +81,13 @@ class OtherInvariantsTest {
         void notRequested() {
             commitUpTo(3);
             cluster.oracle.onStep(N1, new Input.ReadRequested(1));
-            cluster.step(N1).notifies(new Notice.ReadReady(1, 3)).runWithoutSync();
+            cluster.step(N1).notifies(new CoreEvent.ReadReady(1, 3)).runWithoutSync();
 
             assertViolates(
                     "R2",
-                    () -> cluster.step(N1).notifies(new Notice.ReadReady(1, 3)).runWithoutSync());
+                    () -> cluster.step(N1)
+                            .notifies(new CoreEvent.ReadReady(1, 3))
+                            .runWithoutSync());
         }
 
         @Test
@@ -96,7 +100,9 @@ class OtherInvariantsTest {
 
             assertViolates(
                     "R2",
-                    () -> cluster.step(N2).notifies(new Notice.ReadReady(1, 3)).runWithoutSync());
+                    () -> cluster.step(N2)
+                            .notifies(new CoreEvent.ReadReady(1, 3))
+                            .runWithoutSync());
             assertViolates(
                     "R2",
                     () -> cluster.step(N2)

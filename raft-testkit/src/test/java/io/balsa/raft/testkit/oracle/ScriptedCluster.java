@@ -8,8 +8,8 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.SnapshotWork;
 import io.balsa.raft.internal.core.message.Message;
@@ -157,7 +157,7 @@ public final class ScriptedCluster extends ScriptedServers {
             Optional<HardState> state,
             List<EntryRun> entries,
             List<Message> messages,
-            List<Notice> notices,
+            List<CoreEvent> coreEvents,
             Ready.Status status) {
         return new Ready(
                 number,
@@ -168,7 +168,7 @@ public final class ScriptedCluster extends ScriptedServers {
                 List.of(),
                 SnapshotWork.NONE,
                 List.of(),
-                notices,
+                coreEvents,
                 status);
     }
 

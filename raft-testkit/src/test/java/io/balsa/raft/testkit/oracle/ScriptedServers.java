@@ -4,7 +4,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.SnapshotWork;
 import io.balsa.raft.internal.core.message.Message;
@@ -81,7 +81,7 @@ public abstract class ScriptedServers {
         private final Server server;
         private final List<Message> messages = new ArrayList<>();
         private final List<EntryRun> entries = new ArrayList<>();
-        private final List<Notice> notices = new ArrayList<>();
+        private final List<CoreEvent> coreEvents = new ArrayList<>();
         private Optional<HardState> hardState = Optional.empty();
         private SnapshotWork snapshots = SnapshotWork.NONE;
         private Optional<Membership> membershipOverride = Optional.empty();
@@ -107,12 +107,12 @@ public abstract class ScriptedServers {
         }
 
         public Step leads() {
-            notices.add(new Notice.RoleChanged(RaftRole.LEADER, server.term, Optional.of(id)));
+            coreEvents.add(new CoreEvent.RoleChanged(RaftRole.LEADER, server.term, Optional.of(id)));
             return role(RaftRole.LEADER);
         }
 
         public Step announcesRole() {
-            return notifies(new Notice.RoleChanged(server.role, server.term, Optional.empty()));
+            return notifies(new CoreEvent.RoleChanged(server.role, server.term, Optional.empty()));
         }
 
         public Step appends(EntryRun... runs) {
@@ -168,8 +168,8 @@ public abstract class ScriptedServers {
             return this;
         }
 
-        public Step notifies(Notice notice) {
-            notices.add(notice);
+        public Step notifies(CoreEvent coreEvent) {
+            coreEvents.add(coreEvent);
             return this;
         }
 
@@ -184,7 +184,7 @@ public abstract class ScriptedServers {
                     List.of(),
                     snapshots,
                     List.of(),
-                    notices,
+                    coreEvents,
                     new Ready.Status(server.role, server.term, Optional.empty(), server.commitIndex, server.lastIndex));
             Map.Entry<Long, Membership> latest = server.memberships.lastEntry();
             server.coreState = new CoreState(

@@ -12,8 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.Readiness;
 import io.balsa.raft.internal.core.message.HeartbeatReply;
 import io.balsa.raft.internal.core.message.RequestVote;
@@ -96,7 +96,7 @@ class TransferOracleTest {
             assertViolates(
                     "L2",
                     () -> cluster.step(N1)
-                            .notifies(new Notice.ProposalsRefused(1, 0, Notice.Refusal.TRANSFER_IN_PROGRESS))
+                            .notifies(new CoreEvent.ProposalsRefused(1, 0, CoreEvent.Refusal.TRANSFER_IN_PROGRESS))
                             .runWithoutSync());
         }
 
@@ -109,7 +109,7 @@ class TransferOracleTest {
         void allowsCommandsAfterwards() {
             requestTransfer();
             cluster.step(N1)
-                    .notifies(new Notice.ChangeRefused(7, ChangeRefusal.TRANSFER_TIMED_OUT))
+                    .notifies(new CoreEvent.ChangeRefused(7, ChangeRefusal.TRANSFER_TIMED_OUT))
                     .appends(entry(3, 1, "y"))
                     .runWithoutSync();
             cluster.step(N1).appends(entry(4, 1, "z")).runWithoutSync();
@@ -150,7 +150,7 @@ class TransferOracleTest {
 
         private void grantLeaseRead(long read, long index) {
             cluster.oracle.onStep(N1, new Input.ReadRequested(read, /* lease= */ true));
-            cluster.step(N1).notifies(new Notice.LeaseReady(read, index, 99)).runWithoutSync();
+            cluster.step(N1).notifies(new CoreEvent.LeaseReady(read, index, 99)).runWithoutSync();
         }
 
         /** Server 2 leads term 2, and has committed an entry with server 3. */
@@ -184,7 +184,7 @@ class TransferOracleTest {
             assertViolates(
                     "R3",
                     () -> cluster.step(N1)
-                            .notifies(new Notice.LeaseReady(/* read= */ 1, /* index= */ 3, /* untilNanos= */ 99))
+                            .notifies(new CoreEvent.LeaseReady(/* read= */ 1, /* index= */ 3, /* untilNanos= */ 99))
                             .runWithoutSync());
         }
 

@@ -11,7 +11,7 @@ import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.internal.shared.access.ApplyFailure;
 import io.balsa.raft.internal.shared.access.Diagnosis;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.replay.ListServer.Store;
 import io.balsa.raft.storage.file.FileStorage;
 import java.io.IOException;
@@ -214,6 +214,6 @@ class SkipsInAReplayTest {
     }
 
     private static Diagnosis facts(RaftNode node) {
-        return NodeDoor.of(node).diagnosis().orElseThrow();
+        return NodeAccess.of(node).diagnosis().orElseThrow();
     }
 }

@@ -15,8 +15,6 @@ import io.balsa.raft.internal.core.message.ForwardId;
 import io.balsa.raft.internal.core.message.ForwardedFailure;
 import io.balsa.raft.internal.core.message.ForwardedProposal;
 import io.balsa.raft.internal.core.message.ForwardedResult;
-import io.balsa.raft.internal.core.message.Greeting;
-import io.balsa.raft.internal.core.message.GreetingReply;
 import io.balsa.raft.internal.core.message.HashReply;
 import io.balsa.raft.internal.core.message.HashReport;
 import io.balsa.raft.internal.core.message.HashRequest;
@@ -26,6 +24,8 @@ import io.balsa.raft.internal.core.message.HistoryMessage;
 import io.balsa.raft.internal.core.message.InstallSnapshot;
 import io.balsa.raft.internal.core.message.InstallSnapshotReply;
 import io.balsa.raft.internal.core.message.JoinMessage;
+import io.balsa.raft.internal.core.message.JoinProbe;
+import io.balsa.raft.internal.core.message.JoinProbeReply;
 import io.balsa.raft.internal.core.message.MalformedMessageException;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.MessageCodec;
@@ -47,7 +47,7 @@ import io.balsa.raft.internal.core.message.TimeoutNow;
 import io.balsa.raft.internal.core.message.VersionReport;
 import io.balsa.raft.internal.core.message.WitnessFloor;
 import io.balsa.raft.internal.host.HostTargets;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.state.GroupState;
 import io.balsa.raft.internal.runtime.state.HashSpan;
 import io.balsa.raft.internal.runtime.state.HistoryCodec;
@@ -109,10 +109,10 @@ final class PeerTargets {
                 hello(),
                 HostTargets.bundle(),
                 HostTargets.survey(),
-                Target.ofBuffer("stamp", Stamp::of)
+                Target.ofBuffer("stamp", MessageHeader::of)
                         .throwing(MalformedMessageException.class)
-                        .roundTrip(stamp -> Bytes.of(stamp.encode()))
-                        .seededWith(Bytes.of(stamp().encode())),
+                        .roundTrip(header -> Bytes.of(header.encode()))
+                        .seededWith(Bytes.of(header().encode())),
                 Target.ofBytes("membership", Membership::decode)
                         .throwing(IllegalArgumentException.class)
                         .canonical(Membership::encode)
@@ -132,17 +132,18 @@ final class PeerTargets {
     }
 
     private static Target<Message> message() {
-        byte[] stamp = Bytes.of(stamp().encode());
+        byte[] header = Bytes.of(header().encode());
         return Target.ofBuffer("message", MessageCodec::decode)
                 .throwing(MalformedMessageException.class)
                 .checksummedBy(input -> {
-                    int at =
-                            input.length > 1 && input[0] == MessageCodec.STAMPED ? 2 + Byte.toUnsignedInt(input[1]) : 0;
+                    int at = input.length > 1 && input[0] == MessageCodec.WITH_HEADER
+                            ? 2 + Byte.toUnsignedInt(input[1])
+                            : 0;
                     boolean hasRuns = at + 1 < input.length && input[at + 1] == APPEND_ENTRIES_KIND;
                     return hasRuns ? Bytes.putRunChecksums(input, at + APPEND_ENTRIES_RUNS_AT) : input;
                 })
                 .checking((input, message) -> {
-                    byte[] prefix = Arrays.copyOf(input, MessageCodec.stampBytes(ByteBuffer.wrap(input)));
+                    byte[] prefix = Arrays.copyOf(input, MessageCodec.headerBytes(ByteBuffer.wrap(input)));
                     byte[] encoded = Bytes.of(MessageCodec.encode(prefix, message));
                     // These messages borrow the encoding of another, and ignore some of its fields.
                     boolean ignoresFields = message instanceof HistoryMessage
@@ -155,7 +156,7 @@ final class PeerTargets {
                             "the encoding differs from the input");
                 })
                 .seededWith(messages().map(message -> Bytes.of(MessageCodec.encode(message))))
-                .seededWith(Bytes.of(MessageCodec.encode(stamp, new TimeoutNow(2, ONE, TWO))));
+                .seededWith(Bytes.of(MessageCodec.encode(header, new TimeoutNow(2, ONE, TWO))));
     }
 
     private static Stream<Message> messages() {
@@ -192,9 +193,9 @@ final class PeerTargets {
                 new StateDiverged(2, ONE, TWO, 4, TWO, 9, 5, 6));
     }
 
-    /** Has only the fields of the first release with stamps, to which the search appends the later ones. */
-    private static Stamp stamp() {
-        ByteBuffer out = ByteBuffer.allocate(256).put(MessageCodec.STAMPED).put((byte) 0);
+    /** Has only the fields of the first release with headers, to which the search appends the later ones. */
+    private static MessageHeader header() {
+        ByteBuffer out = ByteBuffer.allocate(256).put(MessageCodec.WITH_HEADER).put((byte) 0);
         HistoryCodec.write(Samples.HISTORY, out);
         out.put((byte) 1)
                 .putInt(2)
@@ -204,7 +205,7 @@ final class PeerTargets {
                 .putInt(1)
                 .putLong(77)
                 .putLong(78);
-        return Stamp.of(out.put(1, (byte) (out.position() - 2)).flip());
+        return MessageHeader.of(out.put(1, (byte) (out.position() - 2)).flip());
     }
 
     /** Also reads the library's own entries, as the apply thread does. */
@@ -249,8 +250,8 @@ final class PeerTargets {
                 .throwing(MalformedMessageException.class)
                 .roundTrip(message -> encode(message.orElseThrow()))
                 .seededWith(
-                        encode(new Greeting(Member.of(1, "a"), 4, 5, true, 6, 9, stamp().encode(), POSITION)),
-                        encode(new GreetingReply(4, 5, true, 6, "no", false, POSITION)));
+                        encode(new JoinProbe(Member.of(1, "a"), 4, 5, true, 6, 9, header().encode(), POSITION)),
+                        encode(new JoinProbeReply(4, 5, true, 6, "no", false, POSITION)));
     }
 
     private static byte[] encode(JoinMessage message) {

@@ -3,10 +3,10 @@ package io.balsa.raft.internal.core.identity;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.internal.core.message.AppendEntries;
-import io.balsa.raft.internal.core.message.Greeting;
-import io.balsa.raft.internal.core.message.GreetingReply;
 import io.balsa.raft.internal.core.message.Heartbeat;
 import io.balsa.raft.internal.core.message.InstallSnapshot;
+import io.balsa.raft.internal.core.message.JoinProbe;
+import io.balsa.raft.internal.core.message.JoinProbeReply;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.PreVote;
 import io.balsa.raft.internal.core.message.PreVoteReply;
@@ -51,7 +51,7 @@ public final class BootstrapSurvey {
         LISTENING_WITH_ENTRIES
     }
 
-    /** A reply is valid for this many election timeouts, counted from when its greeting was sent. */
+    /** A reply is valid for this many election timeouts, counted from when its join probe was sent. */
     private static final int VALID_TIMEOUTS = 4;
 
     private final ServerFacts server;
@@ -59,7 +59,7 @@ public final class BootstrapSurvey {
     private final Membership initial;
     private final long validNanos;
 
-    private final Map<NodeId, GreetingReply> answers = new TreeMap<>(); // the latest reply of each initial member
+    private final Map<NodeId, JoinProbeReply> answers = new TreeMap<>(); // the latest reply of each initial member
     /** A node that is not an initial member, and has sent a message with a committed history. */
     private @Nullable NodeId laterSurvivor;
 
@@ -85,8 +85,8 @@ public final class BootstrapSurvey {
     }
 
     /** Whether the sender has other initial members. Nodes with different lists could form two majorities. */
-    public boolean objectsTo(Greeting greeting) {
-        return greeting.initialHash() != initialHash();
+    public boolean objectsTo(JoinProbe joinProbe) {
+        return joinProbe.initialHash() != initialHash();
     }
 
     /** Whether this node has a committed history, or entries from before history ids. */
@@ -100,10 +100,10 @@ public final class BootstrapSurvey {
     }
 
     /**
-     * Records an initial member's reply. The caller must have checked that the reply answers a greeting of this
+     * Records an initial member's reply. The caller must have checked that the reply answers a join probe of this
      * process.
      */
-    public void onAnswer(NodeId from, GreetingReply answer) {
+    public void onAnswer(NodeId from, JoinProbeReply answer) {
         if (initial.contains(from)) {
             answers.merge(from, answer, (old, next) -> next.sentNanos() - old.sentNanos() > 0 ? next : old);
         }
@@ -119,7 +119,7 @@ public final class BootstrapSurvey {
 
     /**
      * Learns from any message of a peer. An initial member cannot ask the members that joined later, because it does
-     * not know them. Those members therefore greet the initial members that would not otherwise hear from them.
+     * not know them. Those members therefore probe the initial members that would not otherwise hear from them.
      */
     public void observe(NodeId from, PeerFacts peer, long commitIndex) {
         History own = log.latestHistory();
@@ -172,7 +172,7 @@ public final class BootstrapSurvey {
 
     /** The reason that an empty member has given against a bootstrap; an empty string if it gave none. */
     public String objectionOf(NodeId member) {
-        GreetingReply answer = answers.get(member);
+        JoinProbeReply answer = answers.get(member);
         return answer == null || answer.hasData() ? "" : answer.refusal();
     }
 
@@ -227,7 +227,7 @@ public final class BootstrapSurvey {
                 .toList();
     }
 
-    private boolean isRecent(@Nullable GreetingReply answer, long nowNanos) {
+    private boolean isRecent(@Nullable JoinProbeReply answer, long nowNanos) {
         return answer != null && nowNanos - answer.sentNanos() < validNanos;
     }
 }

@@ -135,7 +135,7 @@ public final class FirstElection {
         return message instanceof RequestVote request && request.cause() == RequestVote.Cause.BOOTSTRAP;
     }
 
-    /** Learns from a peer's stamp, whatever message carried it. */
+    /** Learns from a peer's header, whatever message carried it. */
     public void observe(NodeId from, PeerFacts peer) {
         if (!isActive()) {
             return;

@@ -18,7 +18,7 @@ public interface HistoryFacts {
     /** Whether the first entry chooses a history id and is not known to be committed. */
     boolean isBootstrapping();
 
-    /** Whether the committed library level is 2 or above, so that every member stamps its messages. */
+    /** Whether the committed library level is 2 or above, so that every member sends headers. */
     boolean requiresHistoryIds();
 
     /** Whether the store belonged to a member when that level was activated. Such a store may hold data without a history id. */

@@ -37,7 +37,7 @@ public final class HistoryRules {
     private final ServerFacts server;
     private final HistoryFacts log;
 
-    private @Nullable PeerFacts source; // the stamp of the leader whose history this node is still copying
+    private @Nullable PeerFacts source; // the header of the leader whose history this node is still copying
 
     HistoryRules(ServerFacts server, HistoryFacts log) {
         this.server = server;

@@ -20,7 +20,7 @@ public final class IdentityRules {
     public enum Verdict {
         ADMITTED,
         DROPPED,
-        /** The sender lacks the entry with this history's id, so it must not lead. Show it this node's stamp. */
+        /** The sender lacks the entry with this history's id, so it must not lead. Show it this node's header. */
         SENDER_BEHIND,
         /** The sender holds another history. Report that, and send it a {@link HistoryRefusal}. */
         SENDER_FOREIGN,
@@ -30,7 +30,7 @@ public final class IdentityRules {
         AGAINST_EVIDENCE
     }
 
-    /** What the stamp of the reply to a probe must say; see {@link PeerFacts}. */
+    /** What the header of the reply to a probe must say; see {@link PeerFacts}. */
     public record Answer(long heardOf, Report report) {}
 
     private final ServerFacts server;

@@ -1,9 +1,9 @@
 package io.balsa.raft.internal.core.identity;
 
-/** What the <em>stamp</em> ahead of a message says about its sender. */
+/** What the <em>header</em> ahead of a message says about its sender. */
 public interface PeerFacts {
 
-    /** Whether the message had no stamp. An empty node may send none, and the first release never does. All other facts are then blank. */
+    /** Whether the message had no header. An empty node may send none, and the first release never does. All other facts are then blank. */
     boolean isAbsent();
 
     /** The history at the end of the sender's log. */

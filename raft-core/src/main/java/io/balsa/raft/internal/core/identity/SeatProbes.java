@@ -13,7 +13,7 @@ import java.util.Set;
 /**
  * The probes with which a voter in an empty seat asks whether another store has ever held that seat (ADR 25). Their nonce comes from
  * the asking store's id, so a reply that was meant for a lost store does not count. Otherwise node 3 could confirm the late
- * node 2, and the delayed reply could elect the next store of node 2 after a wipe. {@link Seats} judges the confirmations.
+ * node 2, and the delayed reply could elect the next store of node 2 after a wipe. {@link VoterIdentities} judges the confirmations.
  */
 public final class SeatProbes {
 
@@ -87,7 +87,7 @@ public final class SeatProbes {
      * The confirmation that a reply holds, if any. A peer with entries confirms by reporting the end of its log. An empty peer names
      * no store, so its reply always confirms. A peer in another fork cannot confirm, because a forced membership empties the seats.
      */
-    public Optional<Seats.Confirmation> confirmationIn(LevelReply reply, PeerFacts peer) {
+    public Optional<VoterIdentities.Confirmation> confirmationIn(LevelReply reply, PeerFacts peer) {
         LogPosition last = peer.report() instanceof Report.SeatConfirmation seat ? seat.last() : LogPosition.ZERO;
         boolean confirms = last.index() > 0 || peer.report() instanceof Report.EmptyMember;
         boolean isOtherFork = !peer.history().forks().isEmpty()
@@ -98,7 +98,8 @@ public final class SeatProbes {
         if (mayConfirm(reply.from())) {
             logEnds.put(reply.from(), last);
         }
-        return Optional.of(new Seats.Confirmation(reply.from(), peer.storeId(), last, eitherIsOriginal(peer)));
+        return Optional.of(
+                new VoterIdentities.Confirmation(reply.from(), peer.storeId(), last, eitherIsOriginal(peer)));
     }
 
     /**
@@ -112,7 +113,7 @@ public final class SeatProbes {
                         && peer.heardOf() == 0);
     }
 
-    /** A stamp with forks has no space for the evidence. */
+    /** A header with forks has no space for the evidence. */
     static boolean carriesEvidence(History history) {
         return history.forks().isEmpty();
     }

@@ -54,5 +54,5 @@ public interface ServerFacts {
     long storeInSeat(NodeId voter);
 
     /** The core consults these rules in every election, so it holds their state. */
-    Seats seats();
+    VoterIdentities seats();
 }

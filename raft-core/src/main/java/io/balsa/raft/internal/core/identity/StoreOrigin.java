@@ -7,7 +7,7 @@ import io.balsa.raft.storage.StoredState;
  * What a store records about its own start. It is <em>unmarked</em> if an earlier release created it as an initial member. Otherwise it
  * was <em>created empty</em>, and may since have been <em>told of a history</em>.
  *
- * @param marked whether the store is known to have been created empty. Such a store may replace a lost store, so {@link Seats} makes it
+ * @param marked whether the store is known to have been created empty. Such a store may replace a lost store, so {@link VoterIdentities} makes it
  *     prove that its seat is its own
  * @param heardOf the store's {@link Evidence}: the id of a history that it heard of while it was empty; 0 if there is none
  */

@@ -2,7 +2,7 @@ package io.balsa.raft.internal.core.identity;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.internal.core.message.GreetingReply;
+import io.balsa.raft.internal.core.message.JoinProbeReply;
 import io.balsa.raft.internal.shared.support.SmallMap;
 import io.balsa.raft.storage.LogPosition;
 import java.util.Map;
@@ -33,7 +33,7 @@ final class UnnamedStores {
 
     // --- a marked store ---
 
-    void onConfirmed(Seats.Confirmation confirmation) {
+    void onConfirmed(VoterIdentities.Confirmation confirmation) {
         if (namesNoStore() && server.membership().isVoter(confirmation.voter())) {
             logEnds.put(confirmation.voter(), confirmation.last());
             hasOriginalStore |= confirmation.eitherIsOriginal();
@@ -67,7 +67,7 @@ final class UnnamedStores {
 
     /**
      * Whether this voter's log ends before the entry that names the store ids. Such a voter would count the votes of
-     * wiped nodes. False for a marked store, which {@link Seats} keeps safe without this check.
+     * wiped nodes. False for a marked store, which {@link VoterIdentities} keeps safe without this check.
      */
     static boolean lacksStoreIds(ServerFacts server, Membership initial) {
         Membership membership = server.membership();
@@ -83,7 +83,7 @@ final class UnnamedStores {
      * Whether no initial voter has reported a log that is ahead of this log. At least one voter always passes this test, unless all voters have
      * lost committed entries. {@link BootstrapSurvey} makes sure that every voter has replied.
      */
-    static boolean hasLatestLog(ServerFacts server, Membership initial, Map<NodeId, GreetingReply> answers) {
+    static boolean hasLatestLog(ServerFacts server, Membership initial, Map<NodeId, JoinProbeReply> answers) {
         return answers.entrySet().stream()
                 .filter(answer -> initial.isVoter(answer.getKey()))
                 .allMatch(answer ->

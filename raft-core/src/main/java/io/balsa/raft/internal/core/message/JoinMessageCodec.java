@@ -11,25 +11,25 @@ final class JoinMessageCodec {
 
     private JoinMessageCodec() {}
 
-    static byte[] encode(Greeting greeting) {
+    static byte[] encode(JoinProbe joinProbe) {
         byte[] start = encode(
-                greeting.incarnation(),
-                greeting.sentNanos(),
-                greeting.joins(),
-                greeting.sender().id().value(),
-                greeting.sender().address());
-        ByteBuffer stamp = greeting.stamp().duplicate();
-        return ByteBuffer.allocate(start.length + 4 * Long.BYTES + stamp.remaining())
+                joinProbe.incarnation(),
+                joinProbe.sentNanos(),
+                joinProbe.joins(),
+                joinProbe.sender().id().value(),
+                joinProbe.sender().address());
+        ByteBuffer header = joinProbe.header().duplicate();
+        return ByteBuffer.allocate(start.length + 4 * Long.BYTES + header.remaining())
                 .put(start)
-                .putLong(greeting.initialHash())
-                .putLong(greeting.commitIndex())
-                .put(stamp)
-                .putLong(greeting.heard().index())
-                .putLong(greeting.heard().term())
+                .putLong(joinProbe.initialHash())
+                .putLong(joinProbe.commitIndex())
+                .put(header)
+                .putLong(joinProbe.heard().index())
+                .putLong(joinProbe.heard().term())
                 .array();
     }
 
-    static byte[] encode(GreetingReply reply) {
+    static byte[] encode(JoinProbeReply reply) {
         byte[] start =
                 encode(reply.incarnation(), reply.sentNanos(), reply.hasData(), reply.historyId(), reply.refusal());
         return ByteBuffer.allocate(start.length + 1 + 2 * Long.BYTES)
@@ -53,25 +53,25 @@ final class JoinMessageCodec {
                 .array();
     }
 
-    static Greeting decodeGreeting(ByteBuffer in) {
+    static JoinProbe decodeJoinProbe(ByteBuffer in) {
         long incarnation = in.getLong();
         long sentNanos = in.getLong();
         boolean joins = in.get() != 0;
         Member sender = Member.of(in.getLong(), readText(in));
         long initialHash = in.getLong();
         long commitIndex = in.getLong();
-        int stampBytes = MessageCodec.stampBytes(in);
-        if (stampBytes == 0) {
-            throw new IllegalArgumentException("a greeting without a stamp");
+        int headerBytes = MessageCodec.headerBytes(in);
+        if (headerBytes == 0) {
+            throw new IllegalArgumentException("a join probe without a header");
         }
-        ByteBuffer stamp = in.slice(in.position(), stampBytes);
-        in.position(in.position() + stampBytes);
+        ByteBuffer header = in.slice(in.position(), headerBytes);
+        in.position(in.position() + headerBytes);
         LogPosition heard = MessageCodec.position(in);
-        return new Greeting(sender, incarnation, sentNanos, joins, initialHash, commitIndex, stamp, heard);
+        return new JoinProbe(sender, incarnation, sentNanos, joins, initialHash, commitIndex, header, heard);
     }
 
-    static GreetingReply decodeReply(ByteBuffer in) {
-        return new GreetingReply(
+    static JoinProbeReply decodeReply(ByteBuffer in) {
+        return new JoinProbeReply(
                 in.getLong(),
                 in.getLong(),
                 in.get() != 0,

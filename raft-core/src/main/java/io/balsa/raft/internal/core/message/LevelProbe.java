@@ -3,7 +3,7 @@ package io.balsa.raft.internal.core.message;
 import io.balsa.raft.cluster.NodeId;
 
 /**
- * Asks a peer for its feature levels, the versions of behavior that the peer supports. A probe is sent without a stamp, so that
+ * Asks a peer for its feature levels, the versions of behavior that the peer supports. A probe is sent without a header, so that
  * every release can decode it. The probes that are sent to all peers with one nonce form a <em>survey</em>.
  *
  * @param nonce {@link #NO_SURVEY} or a result of {@link #nonceOf}

@@ -35,17 +35,17 @@ public final class MessageCodec {
     public static final int VERSION = 1;
 
     /**
-     * The first byte of a frame that has a <em>stamp</em> before its message. The stamp's length (u8) and the stamp
-     * follow. This codec does not interpret the stamp. The runtime uses it for the sender's feature levels and its
+     * The first byte of a frame that has a <em>header</em> before its message. The header's length (u8) and the header
+     * follow. This codec does not interpret the header. The runtime uses it for the sender's feature levels and its
      * history id, which identifies the bootstrap that its log comes from.
      */
-    public static final byte STAMPED = 'S';
+    public static final byte WITH_HEADER = 'S';
 
     /** Higher terms are rejected: no real term comes close, and a server that adopted one could overflow its term. */
     private static final long MAX_TERM = 1L << 62;
 
-    private static final byte[] NO_STAMP = {};
-    private static final int HEADER_BYTES = 26;
+    private static final byte[] NO_HEADER = {};
+    private static final int COMMON_BYTES = 26;
     private static final int POSITION_BYTES = 16;
 
     private static final byte PRE_VOTE = 1;
@@ -69,12 +69,12 @@ public final class MessageCodec {
 
     /** Encodes a message as a list of buffers. Entries are not copied, so the messages to all followers share them. */
     public static List<ByteBuffer> encode(Message message) {
-        return encode(NO_STAMP, message);
+        return encode(NO_HEADER, message);
     }
 
-    /** Like {@link #encode(Message)}, with a stamp ahead of the message in the first buffer. */
-    public static List<ByteBuffer> encode(byte[] stamp, Message message) {
-        Encoder encoder = new Encoder(stamp);
+    /** Like {@link #encode(Message)}, with a header ahead of the message in the first buffer. */
+    public static List<ByteBuffer> encode(byte[] header, Message message) {
+        Encoder encoder = new Encoder(header);
         encoder.write(message);
         return encoder.parts;
     }
@@ -86,7 +86,7 @@ public final class MessageCodec {
      */
     public static Message decode(ByteBuffer bytes) {
         try {
-            return decodeChecked(bytes.slice().position(stampBytes(bytes)));
+            return decodeChecked(bytes.slice().position(headerBytes(bytes)));
         } catch (BufferUnderflowException e) {
             throw new MalformedMessageException("message truncated after " + bytes.remaining() + " bytes", e);
         } catch (IllegalArgumentException e) {
@@ -95,23 +95,23 @@ public final class MessageCodec {
     }
 
     /**
-     * How many bytes of the frame come before its message; 0 if it has no stamp.
+     * How many bytes of the frame come before its message; 0 if it has no header.
      *
-     * @throws MalformedMessageException if the stamp is longer than the frame
+     * @throws MalformedMessageException if the header is longer than the frame
      */
-    public static int stampBytes(ByteBuffer frame) {
-        if (frame.remaining() < 2 || frame.get(frame.position()) != STAMPED) {
+    public static int headerBytes(ByteBuffer frame) {
+        if (frame.remaining() < 2 || frame.get(frame.position()) != WITH_HEADER) {
             return 0;
         }
         int size = 2 + Byte.toUnsignedInt(frame.get(frame.position() + 1));
         if (size > frame.remaining()) {
-            throw new MalformedMessageException("a stamp of " + size + " bytes in a frame of " + frame.remaining());
+            throw new MalformedMessageException("a header of " + size + " bytes in a frame of " + frame.remaining());
         }
         return size;
     }
 
     private static Message decodeChecked(ByteBuffer in) {
-        boolean stamped = in.position() > 0;
+        boolean withHeader = in.position() > 0;
         int version = in.get();
         if (version != VERSION) {
             throw new MalformedMessageException("message format " + version + " is not known, only " + VERSION);
@@ -125,7 +125,7 @@ public final class MessageCodec {
         NodeId to = NodeId.of(in.getLong());
         Message message = switch (kind) {
             case PRE_VOTE -> ReleasedEncodings.contentOf(new PreVote(term, from, to, position(in)));
-            case PRE_VOTE_REPLY -> ReleasedEncodings.contentOf(preVoteReply(term, from, to, in), stamped);
+            case PRE_VOTE_REPLY -> ReleasedEncodings.contentOf(preVoteReply(term, from, to, in), withHeader);
             case REQUEST_VOTE -> ReleasedEncodings.voteRequest(term, from, to, position(in), flag(in));
             case REQUEST_VOTE_REPLY ->
                 new RequestVoteReply(term, from, to, flag(in), in.getLong(), notNegative(in.getLong()));
@@ -243,9 +243,9 @@ public final class MessageCodec {
         return value;
     }
 
-    static ByteBuffer header(byte[] stamp, byte kind, Message message, int moreBytes) {
-        return ByteBuffer.allocate(stamp.length + HEADER_BYTES + moreBytes)
-                .put(stamp)
+    static ByteBuffer begin(byte[] header, byte kind, Message message, int moreBytes) {
+        return ByteBuffer.allocate(header.length + COMMON_BYTES + moreBytes)
+                .put(header)
                 .put((byte) VERSION)
                 .put(kind)
                 .putLong(message.term())
@@ -256,15 +256,15 @@ public final class MessageCodec {
     /** Writes one message. */
     private static final class Encoder {
 
-        private final byte[] stamp;
+        private final byte[] header;
         private List<ByteBuffer> parts = List.of();
 
-        Encoder(byte[] stamp) {
-            this.stamp = stamp;
+        Encoder(byte[] header) {
+            this.header = header;
         }
 
-        private ByteBuffer header(byte kind, Message message, int moreBytes) {
-            return MessageCodec.header(stamp, kind, message, moreBytes);
+        private ByteBuffer begin(byte kind, Message message, int moreBytes) {
+            return MessageCodec.begin(header, kind, message, moreBytes);
         }
 
         private static ByteBuffer put(ByteBuffer out, LogPosition position) {
@@ -286,7 +286,7 @@ public final class MessageCodec {
                 case AppendEntriesAccepted reply -> onAppendEntriesAccepted(reply);
                 case Heartbeat request -> onHeartbeat(request);
                 case HeartbeatReply reply -> onHeartbeatReply(reply);
-                case NodeMessage message -> parts = NodeMessageCodec.encode(stamp, message);
+                case NodeMessage message -> parts = NodeMessageCodec.encode(header, message);
                 case ReadRequest request -> onReadRequest(request);
                 case ReadReply reply -> onReadReply(reply);
                 case PreVote request -> onPreVote(request);
@@ -306,30 +306,30 @@ public final class MessageCodec {
         }
 
         private void onPreVote(PreVote request) {
-            output(put(header(PRE_VOTE, request, POSITION_BYTES), request.last()));
+            output(put(begin(PRE_VOTE, request, POSITION_BYTES), request.last()));
         }
 
         private void onPreVoteReply(PreVoteReply reply) {
-            output(header(PRE_VOTE_REPLY, reply, 2 * Long.BYTES + 1)
+            output(begin(PRE_VOTE_REPLY, reply, 2 * Long.BYTES + 1)
                     .putLong(reply.requestTerm())
                     .put(flag(reply.granted()))
                     .putLong(reply.removedAt()));
         }
 
         private void onRequestVote(RequestVote request) {
-            output(put(header(REQUEST_VOTE, request, POSITION_BYTES + 1), request.last())
+            output(put(begin(REQUEST_VOTE, request, POSITION_BYTES + 1), request.last())
                     .put(flag(request.isRequested())));
         }
 
         private void onRequestVoteReply(RequestVoteReply reply) {
-            output(header(REQUEST_VOTE_REPLY, reply, 1 + 2 * Long.BYTES)
+            output(begin(REQUEST_VOTE_REPLY, reply, 1 + 2 * Long.BYTES)
                     .put(flag(reply.granted()))
                     .putLong(reply.storeId())
                     .putLong(reply.removedAt()));
         }
 
         private void onAppendEntries(AppendEntries request) {
-            ByteBuffer out = header(APPEND_ENTRIES, request, POSITION_BYTES + Long.BYTES);
+            ByteBuffer out = begin(APPEND_ENTRIES, request, POSITION_BYTES + Long.BYTES);
             put(out, request.previous()).putLong(request.leaderCommit()).flip();
             if (request.runs().size() == 1) {
                 parts = List.of(out, request.runs().getFirst().encoded());
@@ -344,41 +344,41 @@ public final class MessageCodec {
         }
 
         private void onAppendEntriesAccepted(AppendEntriesAccepted reply) {
-            output(header(APPEND_ENTRIES_ACCEPTED, reply, 2 * Long.BYTES)
+            output(begin(APPEND_ENTRIES_ACCEPTED, reply, 2 * Long.BYTES)
                     .putLong(reply.matchIndex())
                     .putLong(reply.storeId()));
         }
 
         private void onAppendEntriesRejected(AppendEntriesRejected reply) {
-            ByteBuffer out = header(APPEND_ENTRIES_REJECTED, reply, Long.BYTES + POSITION_BYTES + Byte.BYTES);
+            ByteBuffer out = begin(APPEND_ENTRIES_REJECTED, reply, Long.BYTES + POSITION_BYTES + Byte.BYTES);
             output(put(out.putLong(reply.rejectedIndex()), reply.hint()).put(flag(reply.lost())));
         }
 
         private void onHeartbeat(Heartbeat request) {
-            output(header(HEARTBEAT, request, 2 * Long.BYTES)
+            output(begin(HEARTBEAT, request, 2 * Long.BYTES)
                     .putLong(request.leaderCommit())
                     .putLong(request.round()));
         }
 
         private void onHeartbeatReply(HeartbeatReply reply) {
-            output(header(HEARTBEAT_REPLY, reply, 3 * Long.BYTES)
+            output(begin(HEARTBEAT_REPLY, reply, 3 * Long.BYTES)
                     .putLong(reply.round())
                     .putLong(reply.storeId())
                     .putLong(reply.leasePromiseNanos()));
         }
 
         private void onReadRequest(ReadRequest request) {
-            output(header(READ_REQUEST, request, Long.BYTES).putLong(request.id()));
+            output(begin(READ_REQUEST, request, Long.BYTES).putLong(request.id()));
         }
 
         private void onReadReply(ReadReply reply) {
-            output(header(READ_REPLY, reply, 2 * Long.BYTES).putLong(reply.id()).putLong(reply.index()));
+            output(begin(READ_REPLY, reply, 2 * Long.BYTES).putLong(reply.id()).putLong(reply.index()));
         }
 
         /** The data are not copied. */
         private void onInstallSnapshot(InstallSnapshot request) {
             byte[] snapshot = encode(request.snapshot());
-            ByteBuffer out = header(INSTALL_SNAPSHOT, request, snapshot.length + Long.BYTES + Integer.BYTES)
+            ByteBuffer out = begin(INSTALL_SNAPSHOT, request, snapshot.length + Long.BYTES + Integer.BYTES)
                     .put(snapshot);
             parts = List.of(
                     out.putLong(request.offset()).putInt(request.data().size()).flip(),
@@ -387,20 +387,20 @@ public final class MessageCodec {
         }
 
         private void onInstallSnapshotReply(InstallSnapshotReply reply) {
-            ByteBuffer out = header(INSTALL_SNAPSHOT_REPLY, reply, POSITION_BYTES + Long.BYTES);
+            ByteBuffer out = begin(INSTALL_SNAPSHOT_REPLY, reply, POSITION_BYTES + Long.BYTES);
             output(put(out, reply.snapshot()).putLong(reply.received()));
         }
 
         private void onTimeoutNow(TimeoutNow request) {
-            output(header(TIMEOUT_NOW, request, 0));
+            output(begin(TIMEOUT_NOW, request, 0));
         }
 
         private void onRepairRequest(RepairRequest request) {
-            output(header(REPAIR_REQUEST, request, Long.BYTES).putLong(request.id()));
+            output(begin(REPAIR_REQUEST, request, Long.BYTES).putLong(request.id()));
         }
 
         private void onRepairReply(RepairReply reply) {
-            output(header(REPAIR_REPLY, reply, 2 * Long.BYTES)
+            output(begin(REPAIR_REPLY, reply, 2 * Long.BYTES)
                     .putLong(reply.id())
                     .putLong(reply.lastIndex()));
         }

@@ -123,8 +123,8 @@ final class NodeMessageCodec {
         return bytes;
     }
 
-    static List<ByteBuffer> encode(byte[] stamp, NodeMessage message) {
-        Encoder encoder = new Encoder(stamp);
+    static List<ByteBuffer> encode(byte[] header, NodeMessage message) {
+        Encoder encoder = new Encoder(header);
         encoder.write(message);
         return encoder.parts;
     }
@@ -132,18 +132,18 @@ final class NodeMessageCodec {
     /** Writes the one message that is dispatched to it. */
     private static final class Encoder {
 
-        private final byte[] stamp;
+        private final byte[] header;
         private List<ByteBuffer> parts = List.of();
 
-        Encoder(byte[] stamp) {
-            this.stamp = stamp;
+        Encoder(byte[] header) {
+            this.header = header;
         }
 
-        private ByteBuffer header(byte kind, Message message, int moreBytes) {
-            return MessageCodec.header(stamp, kind, message, moreBytes);
+        private ByteBuffer begin(byte kind, Message message, int moreBytes) {
+            return MessageCodec.begin(header, kind, message, moreBytes);
         }
 
-        /** The space that {@link #endWith} needs in the header's buffer. */
+        /** The space that {@link #endWith} needs in the first buffer. */
         private static int spaceFor(byte[] last) {
             return Integer.BYTES + (last.length <= MAX_COPIED_BYTES ? last.length : 0);
         }
@@ -174,7 +174,7 @@ final class NodeMessageCodec {
         }
 
         private void onForwardedProposal(ForwardedProposal request) {
-            ByteBuffer out = header(FORWARDED_PROPOSAL, request, ID_BYTES + 1 + spaceFor(request.command()))
+            ByteBuffer out = begin(FORWARDED_PROPOSAL, request, ID_BYTES + 1 + spaceFor(request.command()))
                     .putLong(request.id().incarnation())
                     .putLong(request.id().number())
                     .put((byte) request.kind().code());
@@ -182,7 +182,7 @@ final class NodeMessageCodec {
         }
 
         private void onForwardedResult(ForwardedResult reply) {
-            ByteBuffer out = header(FORWARDED_RESULT, reply, ID_BYTES + 2 * Long.BYTES + spaceFor(reply.result()))
+            ByteBuffer out = begin(FORWARDED_RESULT, reply, ID_BYTES + 2 * Long.BYTES + spaceFor(reply.result()))
                     .putLong(reply.id().incarnation())
                     .putLong(reply.id().number())
                     .putLong(reply.entry().index())
@@ -192,7 +192,7 @@ final class NodeMessageCodec {
 
         private void onForwardedFailure(ForwardedFailure reply) {
             byte[] text = reply.message().getBytes(StandardCharsets.UTF_8);
-            ByteBuffer out = header(FORWARDED_FAILURE, reply, ID_BYTES + 1 + Long.BYTES + Integer.BYTES + text.length)
+            ByteBuffer out = begin(FORWARDED_FAILURE, reply, ID_BYTES + 1 + Long.BYTES + Integer.BYTES + text.length)
                     .putLong(reply.id().incarnation())
                     .putLong(reply.id().number())
                     .put((byte) reply.reason().code())
@@ -204,7 +204,7 @@ final class NodeMessageCodec {
         }
 
         private void onHashReport(HashReport report) {
-            parts = List.of(header(HASH_REPORT, report, 3 * Long.BYTES)
+            parts = List.of(begin(HASH_REPORT, report, 3 * Long.BYTES)
                     .putLong(report.index())
                     .putLong(report.hash())
                     .putLong(report.incarnation())
@@ -212,13 +212,13 @@ final class NodeMessageCodec {
         }
 
         private void onHashRequest(HashRequest request) {
-            parts = List.of(header(HASH_REQUEST, request, Long.BYTES)
+            parts = List.of(begin(HASH_REQUEST, request, Long.BYTES)
                     .putLong(request.index())
                     .flip());
         }
 
         private void onHashReply(HashReply reply) {
-            parts = List.of(header(HASH_REPLY, reply, Long.BYTES + Integer.BYTES + reply.span().length)
+            parts = List.of(begin(HASH_REPLY, reply, Long.BYTES + Integer.BYTES + reply.span().length)
                     .putLong(reply.incarnation())
                     .putInt(reply.span().length)
                     .put(reply.span())
@@ -226,13 +226,13 @@ final class NodeMessageCodec {
         }
 
         private void onWitnessFloor(WitnessFloor floor) {
-            parts = List.of(header(WITNESS_FLOOR, floor, Long.BYTES)
+            parts = List.of(begin(WITNESS_FLOOR, floor, Long.BYTES)
                     .putLong(floor.index())
                     .flip());
         }
 
         private void onApplyReport(ApplyReport report) {
-            ByteBuffer out = header(APPLY_REPORT, report, (5 + report.ledTerms().size()) * Long.BYTES)
+            ByteBuffer out = begin(APPLY_REPORT, report, (5 + report.ledTerms().size()) * Long.BYTES)
                     .putLong(report.openIndex())
                     .putLong(report.promisedIndex())
                     .putLong(report.shownIndex())
@@ -247,7 +247,7 @@ final class NodeMessageCodec {
         }
 
         private void onStateDiverged(StateDiverged verdict) {
-            parts = List.of(header(STATE_DIVERGED, verdict, 5 * Long.BYTES)
+            parts = List.of(begin(STATE_DIVERGED, verdict, 5 * Long.BYTES)
                     .putLong(verdict.incarnation())
                     .putLong(verdict.server().value())
                     .putLong(verdict.index())
@@ -277,7 +277,7 @@ final class NodeMessageCodec {
 
         private ByteBuffer withSnapshot(byte kind, Message message, SnapshotInfo snapshot, int moreBytes) {
             byte[] encoded = MessageCodec.encode(snapshot);
-            return header(kind, message, encoded.length + moreBytes).put(encoded);
+            return begin(kind, message, encoded.length + moreBytes).put(encoded);
         }
     }
 }

@@ -20,13 +20,13 @@ import java.util.Optional;
  *   <tr><td>RemovalInquiry</td><td>PreVote</td><td>a term from 2^60, below 2^61</td></tr>
  *   <tr><td>RemovalReply</td><td>PreVoteReply</td><td>a request term in the same range</td></tr>
  *   <tr><td>LevelProbe</td><td>PreVote</td><td>a term from 2^61</td></tr>
- *   <tr><td>LevelReply</td><td>PreVoteReply</td><td>a request term from 2^61; granted, or without a stamp</td></tr>
+ *   <tr><td>LevelReply</td><td>PreVoteReply</td><td>a request term from 2^61; granted, or without a header</td></tr>
  *   <tr><td>LeaderProbe, LeaderReply</td><td>LevelProbe, LevelReply</td><td>two reserved nonces</td></tr>
  *   <tr><td>an operator's RequestVote</td><td>that of a transfer</td><td>an empty log</td></tr>
- *   <tr><td>HistoryRefusal</td><td>PreVoteReply</td><td>a request term from 2^61; refused, with a stamp</td></tr>
+ *   <tr><td>HistoryRefusal</td><td>PreVoteReply</td><td>a request term from 2^61; refused, with a header</td></tr>
  *   <tr><td>VersionReport</td><td>HashReply</td><td>the incarnation -2^63</td></tr>
  *   <tr><td>AddressAnnouncement, AddressLookup</td><td>HashReply</td><td>group -100</td></tr>
- *   <tr><td>Greeting, GreetingReply</td><td>HashReply</td><td>group -101</td></tr>
+ *   <tr><td>JoinProbe, JoinProbeReply</td><td>HashReply</td><td>group -101</td></tr>
  * </table>
  *
  * <p>A pre-vote changes no state, and every release repeats its term in the reply. Its term can therefore serve as a nonce, far
@@ -53,8 +53,8 @@ public final class ReleasedEncodings {
     private static final long ADDRESS = 1;
     private static final long ADDRESS_AND_QUESTION = 2;
     private static final long ADDRESS_LOOKUP = 3;
-    private static final long GREETING = 1;
-    private static final long GREETING_REPLY = 2;
+    private static final long JOIN_PROBE = 1;
+    private static final long JOIN_PROBE_REPLY = 2;
 
     private ReleasedEncodings() {}
 
@@ -98,13 +98,13 @@ public final class ReleasedEncodings {
                 : carrier;
     }
 
-    /** A release without stamps replies to a probe as to a real pre-vote, so its refusal is still a {@link LevelReply}. */
-    static Message contentOf(PreVoteReply carrier, boolean stamped) {
+    /** A release without headers replies to a probe as to a real pre-vote, so its refusal is still a {@link LevelReply}. */
+    static Message contentOf(PreVoteReply carrier, boolean withHeader) {
         long nonce = carrier.requestTerm();
         if (nonce == ASKS_FOR_LEADER || nonce == HAS_LEADER) {
             return new LeaderReply(carrier.from(), carrier.to(), nonce == HAS_LEADER);
         } else if (nonce >= FIRST_LEVEL_NONCE) {
-            return stamped && !carrier.granted()
+            return withHeader && !carrier.granted()
                     ? new HistoryRefusal(carrier.from(), carrier.to())
                     : new LevelReply(carrier.from(), carrier.to(), nonce);
         }
@@ -163,9 +163,10 @@ public final class ReleasedEncodings {
     /** The payload of a frame of {@link #JOIN_GROUP}. */
     public static List<ByteBuffer> encode(NodeId from, NodeId to, JoinMessage message) {
         return MessageCodec.encode(
-                message instanceof Greeting greeting
-                        ? new HashReply(0, from, to, GREETING, JoinMessageCodec.encode(greeting))
-                        : new HashReply(0, from, to, GREETING_REPLY, JoinMessageCodec.encode((GreetingReply) message)));
+                message instanceof JoinProbe joinProbe
+                        ? new HashReply(0, from, to, JOIN_PROBE, JoinMessageCodec.encode(joinProbe))
+                        : new HashReply(
+                                0, from, to, JOIN_PROBE_REPLY, JoinMessageCodec.encode((JoinProbeReply) message)));
     }
 
     /**
@@ -210,10 +211,10 @@ public final class ReleasedEncodings {
         HashReply carrier = carrierIn(payload);
         ByteBuffer content = ByteBuffer.wrap(carrier.span());
         try {
-            if (carrier.incarnation() == GREETING) {
-                return Optional.of(JoinMessageCodec.decodeGreeting(content));
+            if (carrier.incarnation() == JOIN_PROBE) {
+                return Optional.of(JoinMessageCodec.decodeJoinProbe(content));
             }
-            return carrier.incarnation() == GREETING_REPLY
+            return carrier.incarnation() == JOIN_PROBE_REPLY
                     ? Optional.of(JoinMessageCodec.decodeReply(content))
                     : Optional.empty();
         } catch (BufferUnderflowException | IllegalArgumentException e) {

@@ -13,10 +13,10 @@ import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.NodeMessage;
 import io.balsa.raft.internal.core.message.StateDiverged;
 import io.balsa.raft.internal.core.message.VersionReport;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.MessageFilter;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.state.Checkpoint;
 import io.balsa.raft.internal.runtime.state.GroupState;
 import io.balsa.raft.internal.runtime.state.HashEpoch;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * It also reports the node's versions, and its hash at the last index once the group is quiet. No report
  * reaches the core, so none wakes a quiescent group. Runs on the consensus thread, unless a method says otherwise.
  */
-public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJudge.Actions {
+public final class DivergenceMonitor implements FeatureTask, MessageFilter, DivergenceJudge.Actions {
 
     /** A group is quiet once nothing has been committed for this many heartbeat intervals. */
     private static final int QUIET_HEARTBEATS = 3;
@@ -61,7 +61,7 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
         GroupState groupState();
 
         /** Appends the epoch as the next entry, unless another change is under way. */
-        void append(HashEpoch epoch, Cycle cycle);
+        void append(HashEpoch epoch, FeatureContext context);
     }
 
     private final RaftCore core;
@@ -190,8 +190,8 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
     }
 
     @Override
-    public void poll(Cycle cycle) {
-        nowNanos = cycle.nowNanos();
+    public void poll(FeatureContext context) {
+        nowNanos = context.nowNanos();
         List<Checkpoint> news = arrived.takeAll();
         for (int i = 0; i < news.size(); i++) {
             keep(news.get(i));
@@ -215,7 +215,7 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
         if (judge != null) {
             lead(judge);
             if (canRestart) {
-                appendEpochIfDue(judge, group, cycle);
+                appendEpochIfDue(judge, group, context);
             }
         }
         Optional<IndexRange> recorded = group.hashEpoch().difference();
@@ -281,7 +281,7 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
         }
     }
 
-    private void appendEpochIfDue(DivergenceJudge judging, GroupState group, Cycle cycle) {
+    private void appendEpochIfDue(DivergenceJudge judging, GroupState group, FeatureContext context) {
         Optional<HashEpoch> next = interval == 0 ? Optional.empty() : judging.nextEpoch(core.lastIndex() + 1);
         if (next.isEmpty()
                 && LibraryFeature.COMPARED_WRITES.isActiveAt(group.levels().library())) {
@@ -289,7 +289,7 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
         }
         awaitsEpoch = next.isPresent();
         if (awaitsEpoch && judging.allowsNextEpoch(nowNanos)) {
-            replica.append(next.get(), cycle);
+            replica.append(next.get(), context);
             judging.epoch(replica.groupState().hashEpoch(), nowNanos);
         }
     }
@@ -365,7 +365,7 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
     // --- messages from peers ---
 
     @Override
-    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+    public boolean admits(Message message, MessageHeader header, FeatureContext context) {
         switch (message) {
             case HashReport report -> onReport(report);
             case VersionReport report -> {

@@ -21,11 +21,11 @@ import io.balsa.raft.internal.core.message.NodeMessage;
 import io.balsa.raft.internal.runtime.agent.ByteBudget;
 import io.balsa.raft.internal.runtime.agent.Inbox;
 import io.balsa.raft.internal.runtime.agent.Sender;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.MessageFilter;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.consensus.ProposalFilter;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
 import io.balsa.raft.internal.runtime.request.CommandCheck;
 import io.balsa.raft.internal.runtime.request.DiskSpaceCheck;
 import io.balsa.raft.internal.runtime.request.Proposal;
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * term accepts it, and {@link SeenForwards} filters duplicates. A refusal means that the proposal was not and never
  * will be appended. A leader that has stepped down still replies to what it had accepted. Runs on the consensus thread unless noted.
  */
-public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilter {
+public final class ForwardedIntake implements FeatureTask, MessageFilter, ProposalFilter {
 
     /** An upper bound on a reply's headers. */
     private static final int OVERHEAD_BYTES = 1 << 10;
@@ -123,7 +123,7 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
     }
 
     @Override
-    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+    public boolean admits(Message message, MessageHeader header, FeatureContext context) {
         if (message instanceof ForwardedProposal request) {
             receive(request);
             return false;
@@ -268,7 +268,7 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
      * {@link Forwarder}.
      */
     @Override
-    public List<Proposal> route(List<Proposal> own, Cycle cycle) {
+    public List<Proposal> route(List<Proposal> own, FeatureContext context) {
         if (!deferred.isEmpty()) {
             resumeDeferred();
         }
@@ -278,7 +278,7 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
         List<ForwardedCommand> all = taken;
         taken = new ArrayList<>();
         if (core.role() == RaftRole.LEADER && core.currentTerm() == seenTerm) {
-            nextNoticeNanos = held.isEmpty() ? cycle.nowNanos() + noticeIntervalNanos : nextNoticeNanos;
+            nextNoticeNanos = held.isEmpty() ? context.nowNanos() + noticeIntervalNanos : nextNoticeNanos;
             held.addAll(all);
             List<Proposal> together = new ArrayList<>(all);
             together.addAll(own);
@@ -356,22 +356,22 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
      * so the follower is also sent the commit index at once.
      */
     @Override
-    public void poll(Cycle cycle) {
+    public void poll(FeatureContext context) {
         noteLeadership();
-        noticeHeld(cycle.nowNanos());
+        noticeHeld(context.nowNanos());
         boolean leadsOthers = core.role() == RaftRole.LEADER
                 && finished == null
                 && core.membership().members().size() > 1;
         if (leadsOthers || !replies.isEmpty()) {
-            quietNanos = cycle.nowNanos() + lingerNanos;
+            quietNanos = context.nowNanos() + lingerNanos;
             lingers = true;
-        } else if (lingers && cycle.nowNanos() - quietNanos >= 0) {
+        } else if (lingers && context.nowNanos() - quietNanos >= 0) {
             lingers = false;
         }
         SortedMap<NodeId, Long> awaited = sendReplies();
         if (!awaited.isEmpty()) {
-            awaited.forEach((follower, index) -> cycle.step(new Input.CommitAwaited(follower, index)));
-            cycle.dispatch();
+            awaited.forEach((follower, index) -> context.step(new Input.CommitAwaited(follower, index)));
+            context.dispatch();
         }
         CompletableFuture<Void> closing = finished;
         if (closing != null && held.isEmpty() && deferred.isEmpty() && replies.isEmpty() && !lingers) {

@@ -24,16 +24,16 @@ import io.balsa.raft.internal.runtime.agent.Clock;
 import io.balsa.raft.internal.runtime.agent.Oversize;
 import io.balsa.raft.internal.runtime.agent.Sender;
 import io.balsa.raft.internal.runtime.apply.ApplyAgent;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.InputObserver;
 import io.balsa.raft.internal.runtime.consensus.MessageFilter;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.consensus.Peers;
 import io.balsa.raft.internal.runtime.consensus.ProposalFilter;
 import io.balsa.raft.internal.runtime.consensus.ProposalQueue;
 import io.balsa.raft.internal.runtime.consensus.Requests;
 import io.balsa.raft.internal.runtime.consensus.SessionShares;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
 import io.balsa.raft.internal.runtime.read.PendingRead;
 import io.balsa.raft.internal.runtime.request.Proposal;
 import io.balsa.raft.internal.shared.access.FailedCommands;
@@ -56,10 +56,10 @@ import org.jspecify.annotations.Nullable;
  * Proposals beyond the limit on bytes in flight wait in order. Runs on the consensus thread.
  *
  * <p>When the leadership moves, the old leader's replies are awaited until that peer is dead or silent. New proposals wait in a
- * {@link Hold}, behind those that the old leader refuses, which may be this node itself. Only a refused proposal is ever sent again,
+ * {@link ForwardingPause}, behind those that the old leader refuses, which may be this node itself. Only a refused proposal is ever sent again,
  * so each is appended at most once (ADR 156). Reads that lose their leader wait during the same hold (ADR 182).
  */
-public final class Forwarder implements Duty, MessageFilter, ProposalFilter, InputObserver {
+public final class Forwarder implements FeatureTask, MessageFilter, ProposalFilter, InputObserver {
 
     /** For this many bytes in flight, a reply may take one more timeout. On a thin link, the bytes travel to the leader and back. */
     private static final int BYTES_PER_TIMEOUT = 256 << 10;
@@ -92,7 +92,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
     private final NavigableMap<Long, Waiting> waiting = new ConcurrentSkipListMap<>(); // in deadline order
     private final ProposalQueue unsent;
     private final SessionShares retried; // in flight
-    private final Hold hold;
+    private final ForwardingPause pause;
     private final HeldReads reads;
     private @Nullable Route route; // null while no leader is known
     private List<NodeId> gone = List.of(); // the peers that this cycle has reported as dead
@@ -133,8 +133,8 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
         this.incarnation = incarnation;
         this.config = config;
         this.clock = clock;
-        hold = new Hold(config, requests);
-        reads = new HeldReads(hold.limitNanos(), requests);
+        pause = new ForwardingPause(config, requests);
+        reads = new HeldReads(pause.limitNanos(), requests);
         timeoutNanos =
                 2 * config.electionTimeout().toNanos() + config.maxQueueDelay().toNanos();
         // Beyond this limit the transport would drop acknowledgements too.
@@ -152,12 +152,12 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
      * behind any that were kept for this node's own leadership.
      */
     @Override
-    public List<Proposal> route(List<Proposal> own, Cycle cycle) {
-        long nowNanos = cycle.nowNanos();
+    public List<Proposal> route(List<Proposal> own, FeatureContext context) {
+        long nowNanos = context.nowNanos();
         Route current = route;
         if (finished != null) {
             return own;
-        } else if (hold.isActive()) {
+        } else if (pause.isActive()) {
             own.forEach(proposal -> keep(proposal, nowNanos));
         } else if (current == null) {
             return own;
@@ -171,19 +171,19 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
 
     private void keep(Proposal proposal, long nowNanos) {
         if (proposal.queueing() == Proposal.Queueing.RENEWAL) {
-            hold.keep(++lastNumber, proposal, nowNanos, peers.notLeader());
+            pause.keep(++lastNumber, proposal, nowNanos, peers.notLeader());
         } else {
             unsent.add(proposal, nowNanos);
         }
     }
 
     private boolean hasKept() {
-        return !unsent.isEmpty() || hold.hasRenewals();
+        return !unsent.isEmpty() || pause.hasRenewals();
     }
 
     private List<Proposal> behindKept(List<Proposal> own, long nowNanos) {
         unsent.refuseExpired(nowNanos);
-        List<Proposal> all = new ArrayList<>(hold.takeRenewals());
+        List<Proposal> all = new ArrayList<>(pause.takeRenewals());
         all.addAll(unsent.takeAll());
         all.addAll(own);
         return requests.fence(all, core.currentTerm());
@@ -200,7 +200,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
         }
         long nowNanos = clock.nanoTime();
         beginHold(nowNanos, nowNanos);
-        hold.keep(++lastNumber, proposal, nowNanos, refusal);
+        pause.keep(++lastNumber, proposal, nowNanos, refusal);
         return true;
     }
 
@@ -235,7 +235,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
 
     /** A dead peer's last messages can arrive in the same cycle as the report of its death, so the report is applied after them. */
     @Override
-    public void afterMessages(Cycle cycle) {
+    public void afterMessages(FeatureContext context) {
         if (!gone.isEmpty()) {
             waiting.values().stream()
                     .map(Waiting::route)
@@ -244,12 +244,12 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
             Route current = route;
             if (current != null && gone.contains(current.leader)) {
                 current.onGone();
-                beginHold(current.heardNanos(), cycle.nowNanos());
+                beginHold(current.heardNanos(), context.nowNanos());
             }
             gone = List.of();
         }
-        followLeader(cycle.nowNanos());
-        failUnanswered(cycle);
+        followLeader(context.nowNanos());
+        failUnanswered(context);
     }
 
     private void followLeader(long nowNanos) {
@@ -260,7 +260,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
             route = null;
             if (!isOwn(current)) {
                 beginHold(current.heardNanos(), nowNanos);
-                hold.awaitReplies(nowNanos);
+                pause.awaitReplies(nowNanos);
             } else if (core.hasJustHandedOver()) {
                 beginHold(nowNanos, nowNanos);
             }
@@ -271,7 +271,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
     }
 
     private void beginHold(long heardNanos, long nowNanos) {
-        hold.begin(heardNanos, oldestNumber(), lastNumber, nowNanos);
+        pause.begin(heardNanos, oldestNumber(), lastNumber, nowNanos);
     }
 
     private long oldestNumber() {
@@ -286,7 +286,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
             skipForgottenNumbers();
         }
         long before = lastNumber;
-        if (!hold.isActive()) {
+        if (!pause.isActive()) {
             sendUnsent(to, nowNanos);
         }
         for (Proposal proposal : proposals) {
@@ -372,22 +372,22 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
     // --- replies ---
 
     @Override
-    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+    public boolean admits(Message message, MessageHeader header, FeatureContext context) {
         switch (message) {
             case ForwardedResult reply -> {
                 if (!waiting.isEmpty() && reply.id().equals(new ForwardId(incarnation, waiting.firstKey()))) {
-                    patientUntilNanos = cycle.nowNanos() + timeoutNanos;
+                    patientUntilNanos = context.nowNanos() + timeoutNanos;
                 }
-                onResult(reply, cycle.nowNanos());
+                onResult(reply, context.nowNanos());
             }
-            case ForwardedFailure notice when notice.isPendingFor(incarnation) -> onPending(notice, cycle.nowNanos());
-            case ForwardedFailure reply -> onFailure(reply, cycle.nowNanos());
+            case ForwardedFailure notice when notice.isPendingFor(incarnation) -> onPending(notice, context.nowNanos());
+            case ForwardedFailure reply -> onFailure(reply, context.nowNanos());
             default -> {
                 Route current = route;
                 if (current != null
                         && (message instanceof Heartbeat || message instanceof AppendEntries)
                         && message.term() == current.term) {
-                    current.onHeard(cycle.nowNanos());
+                    current.onHeard(context.nowNanos());
                 }
                 if (message instanceof AppendEntries append) {
                     leaderCommit = Math.max(leaderCommit, append.leaderCommit());
@@ -497,8 +497,8 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
             }
         }
         end(number, asked.proposal);
-        if (hold.isActive() && hold.mayResend(number) && asked.proposal.suitsAnyLeader()) {
-            hold.keep(number, asked.proposal, asked.sentNanos, refusal);
+        if (pause.isActive() && pause.mayResend(number) && asked.proposal.suitsAnyLeader()) {
+            pause.keep(number, asked.proposal, asked.sentNanos, refusal);
         } else {
             fail(asked.proposal, refusal);
         }
@@ -556,18 +556,18 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
     private void endAsPossiblyApplied(long number, Proposal proposal) {
         end(number, proposal);
         if (proposal.queueing() != Proposal.Queueing.RENEWAL) {
-            hold.onOvertaken(number);
+            pause.onOvertaken(number);
         }
     }
 
     // --- time ---
 
     @Override
-    public void poll(Cycle cycle) {
-        long nowNanos = cycle.nowNanos();
+    public void poll(FeatureContext context) {
+        long nowNanos = context.nowNanos();
         polledNanos = nowNanos;
         followLeader(nowNanos);
-        failUnanswered(cycle);
+        failUnanswered(context);
         CompletableFuture<Void> closing = finished;
         Route current = route;
         if (closing != null) {
@@ -575,7 +575,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
             if (waiting.isEmpty() && !awaitsApply()) {
                 closing.complete(null);
             }
-        } else if (hold.isActive()) {
+        } else if (pause.isActive()) {
             advanceHold(nowNanos);
         } else if (hasKept() && current == null) {
             failKept();
@@ -583,15 +583,15 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
             forwardKept(current, nowNanos);
         }
         if (!reads.isEmpty()) {
-            advanceReads(cycle);
+            advanceReads(context);
         }
     }
 
     /** Reads have no order to keep, so they do not wait for the old leader's replies. */
-    private void advanceReads(Cycle cycle) {
+    private void advanceReads(FeatureContext context) {
         if (route != null && finished == null) {
-            reads.repeat(cycle);
-        } else if (!hold.isActive() || reads.isOver(cycle.nowNanos())) {
+            reads.repeat(context);
+        } else if (!pause.isActive() || reads.isOver(context.nowNanos())) {
             reads.fail(peers.notLeader());
         }
     }
@@ -607,39 +607,39 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
         Route current = route;
         if (current == null || core.isHandingOver() || !current.takesCommands(nowNanos)) {
             // No later leader contacts a node that was removed.
-            if (hold.isOver(nowNanos) || (current == null && !core.membership().contains(self))) {
+            if (pause.isOver(nowNanos) || (current == null && !core.membership().contains(self))) {
                 failKept();
             }
             return;
         }
-        boolean releases = !hold.awaitsReply(oldestNumber(), nowNanos);
+        boolean releases = !pause.awaitsReply(oldestNumber(), nowNanos);
         if (releases) {
-            hold.release(unsent);
+            pause.release(unsent);
         }
         if (!isOwn(current)) {
             forwardKept(current, nowNanos);
         }
         if (releases) {
-            hold.onResent(lastNumber);
+            pause.onResent(lastNumber);
         }
     }
 
     /** Sends the renewals and, unless the hold is still active, as many of the other proposals as fit. */
     private void forwardKept(Route to, long nowNanos) {
-        forward(requests.fence(hold.takeRenewals(), to.term), to, nowNanos);
+        forward(requests.fence(pause.takeRenewals(), to.term), to, nowNanos);
     }
 
     private void failKept() {
-        hold.giveUp();
+        pause.giveUp();
         if (!unsent.isEmpty()) {
             requests.fail(unsent.takeAll(), peers.notLeader());
         }
     }
 
     /** Fails proposals that timed out, or whose former leader is dead or silent. */
-    private void failUnanswered(Cycle cycle) {
-        excuseFormerLeader(cycle.nowNanos());
-        while (!waiting.isEmpty() && cycle.nowNanos() - giveUpNanos() >= 0) {
+    private void failUnanswered(FeatureContext context) {
+        excuseFormerLeader(context.nowNanos());
+        while (!waiting.isEmpty() && context.nowNanos() - giveUpNanos() >= 0) {
             Map.Entry<Long, Waiting> oldest = waiting.firstEntry();
             giveUp(
                     oldest.getKey(),
@@ -669,7 +669,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
 
     @Override
     public boolean isSteady() {
-        return waiting.isEmpty() && !hold.isActive() && !hasKept() && reads.isEmpty() && !isFinishing();
+        return waiting.isEmpty() && !pause.isActive() && !hasKept() && reads.isEmpty() && !isFinishing();
     }
 
     private boolean isFinishing() {
@@ -681,7 +681,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
     @Override
     public boolean hasWork() {
         Route current = route;
-        return hold.isActive()
+        return pause.isActive()
                 ? finished != null
                 : !reads.isEmpty() || (hasKept() && current != null && isOwn(current));
     }
@@ -690,8 +690,8 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
     public long earlierDeadline(long deadlineNanos) {
         long earliest = waiting.isEmpty() ? deadlineNanos : Route.earlier(deadlineNanos, giveUpNanos());
         Route current = route;
-        if (hold.isActive()) {
-            earliest = reads.earlierDeadline(hold.earlierDeadline(earliest, polledNanos));
+        if (pause.isActive()) {
+            earliest = reads.earlierDeadline(pause.earlierDeadline(earliest, polledNanos));
             if (current != null && current.pausedUntilNanos() - polledNanos > 0) {
                 earliest = Route.earlier(earliest, current.pausedUntilNanos());
             }
@@ -721,7 +721,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter, Inp
     public void stop() {
         waiting.forEach(
                 (number, asked) -> giveUp(number, asked.proposal, "the node stopped; the command may still commit"));
-        hold.stop();
+        pause.stop();
         reads.stop();
         requests.failQueued(unsent.takeAll(), List.of());
         finish().complete(null); // also for a close that begins later

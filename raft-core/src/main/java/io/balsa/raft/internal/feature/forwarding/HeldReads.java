@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.feature.forwarding;
 
 import io.balsa.raft.RaftException;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
 import io.balsa.raft.internal.runtime.consensus.Requests;
 import io.balsa.raft.internal.runtime.read.PendingRead;
 import java.util.List;
@@ -9,7 +9,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The reads that the core has refused for lack of a leader, and that wait for the next one during a {@link Hold} (ADR 182). They keep
+ * The reads that the core has refused for lack of a leader, and that wait for the next one during a {@link ForwardingPause} (ADR 182). They keep
  * their slots, so {@code maxPendingReads} bounds them. Consensus thread only, except for {@link #stop}.
  */
 final class HeldReads {
@@ -51,11 +51,11 @@ final class HeldReads {
     }
 
     /** Asks for a fresh read index, also for the lease reads. */
-    void repeat(Cycle cycle) {
-        repeatedBatch = cycle.read(List.copyOf(reads));
+    void repeat(FeatureContext context) {
+        repeatedBatch = context.read(List.copyOf(reads));
         repeatedUntilNanos = untilNanos;
         reads.clear();
-        cycle.dispatch();
+        context.dispatch();
     }
 
     void fail(RaftException failure) {

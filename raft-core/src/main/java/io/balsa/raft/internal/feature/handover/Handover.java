@@ -4,8 +4,8 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.internal.core.Input;
 import io.balsa.raft.internal.core.RaftCore;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.Pacer;
 import io.balsa.raft.internal.runtime.consensus.ReplicaCondition;
 import io.balsa.raft.internal.runtime.health.Impairment;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Starts every transfer that a leader wants for its own sake (ADR 158): because of an {@link Impairment}, or because a monitor has found
  * better voters. It chooses the successor, and first appends the waiting commands that the transfer must not fail. Consensus thread only.
  */
-public final class Handover implements Duty {
+public final class Handover implements FeatureTask {
 
     /** Admin requests are numbered from 1, so no future waits for this one. */
     private static final long OWN_REQUEST = 0;
@@ -61,7 +61,7 @@ public final class Handover implements Duty {
     }
 
     @Override
-    public void poll(Cycle cycle) {
+    public void poll(FeatureContext context) {
         boolean leads = core.role() == RaftRole.LEADER;
         Impairment impairment = leads || retries ? condition.reasonToHandOver() : null;
         retries &= impairment != null;
@@ -69,15 +69,15 @@ public final class Handover implements Duty {
             offeredTo = List.of();
         } else if (impairment != null) {
             offeredTo = List.of();
-            giveUp(impairment, cycle);
+            giveUp(impairment, context);
         } else if (!offeredTo.isEmpty()) {
-            offer(cycle);
+            offer(context);
         }
     }
 
-    private void giveUp(Impairment impairment, Cycle cycle) {
+    private void giveUp(Impairment impairment, FeatureContext context) {
         // Draining ends the pacing of the whole queue, so it must not precede a transfer that no voter would accept.
-        if (cycle.nowNanos() - retryAtNanos < 0 || !core.hasSuccessor()) {
+        if (context.nowNanos() - retryAtNanos < 0 || !core.hasSuccessor()) {
             return;
         }
         // A stalled disk can store neither the waiting commands nor a vote for the successor.
@@ -87,8 +87,8 @@ public final class Handover implements Duty {
         boolean lasts = impairment == Impairment.QUARANTINED
                 || impairment == Impairment.STUCK
                 || impairment == Impairment.WITNESS;
-        retryAtNanos = cycle.nowNanos() + (lasts ? timeoutNanos : stallRetryNanos);
-        transferTo(successorOfImpaired(), cycle);
+        retryAtNanos = context.nowNanos() + (lasts ? timeoutNanos : stallRetryNanos);
+        transferTo(successorOfImpaired(), context);
         retries = true;
     }
 
@@ -106,13 +106,13 @@ public final class Handover implements Duty {
         return retries ? ready.stream().sorted().toList().get(Math.floorMod(turn++, ready.size())) : best(ready);
     }
 
-    private void offer(Cycle cycle) {
+    private void offer(FeatureContext context) {
         List<NodeId> ready = readyAmong(trusted.and(offeredTo::contains));
         if (ready.isEmpty()) {
             offeredTo = List.of();
         } else if (pacer.drain()) {
             offeredTo = List.of();
-            transferTo(best(ready), cycle);
+            transferTo(best(ready), context);
         }
     }
 
@@ -130,9 +130,9 @@ public final class Handover implements Duty {
         return equals.get((int) (core.lastIndex() % equals.size()));
     }
 
-    private static void transferTo(@Nullable NodeId successor, Cycle cycle) {
-        cycle.step(new Input.TransferRequested(OWN_REQUEST, Optional.ofNullable(successor)));
-        cycle.dispatch();
+    private static void transferTo(@Nullable NodeId successor, FeatureContext context) {
+        context.step(new Input.TransferRequested(OWN_REQUEST, Optional.ofNullable(successor)));
+        context.dispatch();
     }
 
     @Override

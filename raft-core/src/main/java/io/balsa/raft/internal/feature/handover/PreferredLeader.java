@@ -9,11 +9,11 @@ import io.balsa.raft.internal.core.message.RequestVote;
 import io.balsa.raft.internal.core.message.RequestVoteReply;
 import io.balsa.raft.internal.core.message.TimeoutNow;
 import io.balsa.raft.internal.runtime.agent.NodeLog;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.LagMonitor;
 import io.balsa.raft.internal.runtime.consensus.MessageFilter;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * notice: the voter lost the leadership, handed it over because it was impaired, or did not take over when it was asked. A voter that
  * restarts forgets, so the other nodes count. Consensus thread only.
  */
-public final class PreferredLeader implements Duty, MessageFilter {
+public final class PreferredLeader implements FeatureTask, MessageFilter {
 
     // In election timeouts.
     private static final int FIRST_WAIT = 2;
@@ -69,7 +69,7 @@ public final class PreferredLeader implements Duty, MessageFilter {
     }
 
     @Override
-    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+    public boolean admits(Message message, MessageHeader header, FeatureContext context) {
         switch (message) {
             case TimeoutNow _
             when message.term() == core.currentTerm() -> {
@@ -83,9 +83,9 @@ public final class PreferredLeader implements Duty, MessageFilter {
             when message.from().equals(predecessor) -> {
                 predecessor = null;
                 if (message.term() == transferredTerm + 1
-                        && !stamp.readiness().canServe()
+                        && !header.readiness().canServe()
                         && outranks(message.from())) {
-                    onLapse(rival(message.from()), cycle.nowNanos());
+                    onLapse(rival(message.from()), context.nowNanos());
                 }
             }
             default -> {}
@@ -94,19 +94,19 @@ public final class PreferredLeader implements Duty, MessageFilter {
     }
 
     @Override
-    public void poll(Cycle cycle) {
+    public void poll(FeatureContext context) {
         if (core.currentTerm() != term) {
-            onNewTerm(cycle.nowNanos());
+            onNewTerm(context.nowNanos());
         }
         if (leader == null) {
             leader = core.leader().orElse(null);
             if (leader != null) {
-                onElected(leader, cycle.nowNanos());
+                onElected(leader, context.nowNanos());
             }
         }
         waits = false;
         if (core.role() == RaftRole.LEADER && core.membership().prioritiesAbove(core.self(), 1) > 0) {
-            lead(cycle.nowNanos());
+            lead(context.nowNanos());
         }
     }
 

@@ -11,13 +11,13 @@ import io.balsa.raft.internal.runtime.agent.NodeLog;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.apply.ApplyAgent;
 import io.balsa.raft.internal.runtime.apply.WorkMeter;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.LagMonitor;
 import io.balsa.raft.internal.runtime.consensus.MessageFilter;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.consensus.Pacer;
 import io.balsa.raft.internal.runtime.consensus.ProposalQueue;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
 import io.balsa.raft.internal.runtime.pacing.ApplyPace;
 import io.balsa.raft.internal.runtime.pacing.LagLimits;
 import java.util.ArrayList;
@@ -34,18 +34,18 @@ import org.jspecify.annotations.Nullable;
  * What differs is their <em>load</em>, the share of the time that they spend applying. Suppose that leader A applies 20 commands a
  * second, and is always busy. If B and C are always busy too, no node can do better. If they are busy for a fifth of the time, they could
  * serve five times as much. Each replica therefore measures its load once per <em>period</em> of {@link LagLimits#lagNanos}, and
- * reports it in its {@link Stamp}.
+ * reports it in its {@link MessageHeader}.
  *
  * <p>The leader acts only once clients suffer. If it has itself taken over from a slow leader, and was slow at once although it kept up as a follower, then
  * the slowness follows the role, and it stays.
  */
-public final class SlowLeaderMonitor implements Duty, MessageFilter {
+public final class SlowLeaderMonitor implements FeatureTask, MessageFilter {
     private static final int MIN_SPEEDUP = 2;
 
     /** Below these loads, something other than the state machine delays the leader. Groups on a host share their thread. */
-    private static final int MIN_LOAD = Stamp.FULL_LOAD / 4;
+    private static final int MIN_LOAD = MessageHeader.FULL_LOAD / 4;
 
-    private static final int MIN_HOSTED_LOAD = Stamp.FULL_LOAD / 50;
+    private static final int MIN_HOSTED_LOAD = MessageHeader.FULL_LOAD / 50;
 
     /** Pacing never causes a lag of this many periods, so any voter that is current would serve better. */
     private static final int FAR_BEHIND_PERIODS = 3;
@@ -119,7 +119,7 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
         backoffUntilNanos = nowNanos;
     }
 
-    /** This replica's load in the last period, as a stamp reports it. */
+    /** This replica's load in the last period, as a header reports it. */
     public int load() {
         return load;
     }
@@ -130,13 +130,13 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
     }
 
     @Override
-    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+    public boolean admits(Message message, MessageHeader header, FeatureContext context) {
         if (candidates != null && message instanceof HeartbeatReply && message.term() == core.currentTerm()) {
-            if (stamp.readiness() == Readiness.READY
+            if (header.readiness() == Readiness.READY
                     && core.membership().voters().contains(message.from())) {
                 Candidate candidate = candidates.computeIfAbsent(message.from(), _ -> new Candidate());
                 candidate.replied = true;
-                candidate.load = Math.max(candidate.load, stamp.load());
+                candidate.load = Math.max(candidate.load, header.load());
             } else {
                 candidates.remove(message.from());
             }
@@ -145,7 +145,7 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
     }
 
     @Override
-    public void poll(Cycle cycle) {
+    public void poll(FeatureContext context) {
         if (core.role() == RaftRole.LEADER && parts.config().transferWhenSlow()) {
             tenure = tenure == null ? new Tenure() : tenure;
             long lagNanos = lag.lagNanos();
@@ -158,8 +158,8 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
             candidates = null;
             tenure = null;
         }
-        if (cycle.nowNanos() - periodStartNanos >= periodNanos) {
-            endPeriod(cycle.nowNanos());
+        if (context.nowNanos() - periodStartNanos >= periodNanos) {
+            endPeriod(context.nowNanos());
         }
     }
 
@@ -173,7 +173,9 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
         long nanos = Math.max(0, totalNanos - workedNanos);
         long entries = pace.appliedIndex() - periodStartApplied;
         double share = (double) nanos / (nowNanos - periodStartNanos);
-        load = core.commitIndex() == 0 ? 0 : Math.min(Stamp.FULL_LOAD, 1 + (int) (share * Stamp.FULL_LOAD));
+        load = core.commitIndex() == 0
+                ? 0
+                : Math.min(MessageHeader.FULL_LOAD, 1 + (int) (share * MessageHeader.FULL_LOAD));
         if (tenure != null) {
             endPeriodAsLeader(tenure, nanos, entries, nowNanos);
         } else if (entries > 0) {

@@ -12,7 +12,7 @@ import io.balsa.raft.internal.core.identity.OperatorBootstrap;
 import io.balsa.raft.internal.core.identity.Refusal;
 import io.balsa.raft.internal.core.identity.Report;
 import io.balsa.raft.internal.runtime.agent.NodeLog;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -20,23 +20,23 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 
 /** Turns the refusal of an operator's bootstrap into the exception for that operator. */
-record BootstrapFailures(RaftCore core, OperatorBootstrap request, SortedMap<NodeId, Stamp> replies) {
+record BootstrapFailures(RaftCore core, OperatorBootstrap request, SortedMap<NodeId, MessageHeader> replies) {
 
     private static final int MAX_LISTED = 20;
 
     RaftException of(Refusal<OperatorBootstrap.Reason> refusal) {
         NodeId id = refusal.nodes().isEmpty() ? core.self() : refusal.nodes().getFirst();
-        Stamp stamp = Objects.requireNonNullElse(replies.get(id), Stamp.ABSENT);
+        MessageHeader header = Objects.requireNonNullElse(replies.get(id), MessageHeader.ABSENT);
         String node = "node " + id.value();
         return switch (refusal.reason()) {
             case THIS_NODE_HAS_DATA -> refused(ChangeRefusal.HISTORY_EXISTS, node + " has the cluster's data");
             case NOT_A_VOTER -> refused(ChangeRefusal.NOT_A_VOTER, node + " is not an initial voter");
             case MEMBERS_HAVE_DATA ->
-                refused(ChangeRefusal.HISTORY_EXISTS, node + " has the data of history " + stamp.history());
+                refused(ChangeRefusal.HISTORY_EXISTS, node + " has the data of history " + header.history());
             case MEMBERS_HAVE_EVIDENCE ->
                 refused(
                         ChangeRefusal.HISTORY_EXISTS,
-                        node + " has heard of a cluster with history " + History.of(request.evidenceOf(id, stamp))
+                        node + " has heard of a cluster with history " + History.of(request.evidenceOf(id, header))
                                 + "; start the nodes that have its data or, if that data is lost or unwanted, bootstrap despite this history");
             case LISTS_DIFFER ->
                 refused(ChangeRefusal.MEMBERSHIP_HAS_CHANGED, describeDifference(request.byMemberList(replies)));
@@ -78,7 +78,7 @@ record BootstrapFailures(RaftCore core, OperatorBootstrap request, SortedMap<Nod
     private String differingFields() {
         Report.EmptyMember own = Report.EmptyMember.of(core.membership());
         Set<String> fields = new TreeSet<>();
-        for (Stamp reply : replies.values()) {
+        for (MessageHeader reply : replies.values()) {
             if (reply.report() instanceof Report.EmptyMember other && !own.agreesWith(other)) {
                 fields.add(own.differenceFrom(other)
                         .map(BootstrapFailures::named)

@@ -8,9 +8,9 @@ import io.balsa.raft.internal.core.identity.IdentityRules;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.RequestVoteReply;
 import io.balsa.raft.internal.runtime.agent.Clock;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
 import io.balsa.raft.internal.runtime.consensus.MessageFilter;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,22 +42,22 @@ public final class BootstrapGuard implements MessageFilter {
     }
 
     @Override
-    public boolean admits(Message message, Stamp peer, Cycle cycle) {
+    public boolean admits(Message message, MessageHeader peer, FeatureContext context) {
         Optional<Message> replacement = rules.replacementOf(peer, message);
         if (replacement.isPresent()) {
-            cycle.step(new Input.Received(replacement.get(), peer.readiness()));
+            context.step(new Input.Received(replacement.get(), peer.readiness()));
             return false;
         }
         return rules.election().admits(message);
     }
 
     @Override
-    public void afterMessages(Cycle cycle) {
+    public void afterMessages(FeatureContext context) {
         FirstElection election = rules.election();
         List<RequestVoteReply> votes = election.retainVotes() ? election.takeVotes(clock.nanoTime()) : List.of();
         if (!votes.isEmpty()) {
-            cycle.step(firstEntry(/* campaign= */ false));
-            votes.forEach(vote -> cycle.step(new Input.Received(vote)));
+            context.step(firstEntry(/* campaign= */ false));
+            votes.forEach(vote -> context.step(new Input.Received(vote)));
         }
     }
 
@@ -70,17 +70,17 @@ public final class BootstrapGuard implements MessageFilter {
      * Ends a full cycle. Gives the core the stores that a new first entry names, saves and shares new evidence, and starts a sole voter's
      * first election.
      */
-    void poll(Cycle cycle) {
+    void poll(FeatureContext context) {
         if (core.membershipIndex() == 0 && !core.initialStores().equals(log.initialStores())) {
-            cycle.step(new Input.InitialStores(log.initialStores()));
+            context.step(new Input.InitialStores(log.initialStores()));
         }
         for (NodeId member : rules.election().spreadEvidence()) {
-            probes.showStamp(member);
+            probes.showHeader(member);
         }
-        nextProbeNanos = cycle.nowNanos() + probes.intervalNanos();
-        if (rules.election().startsAlone(cycle.nowNanos())) {
-            cycle.step(firstEntry(/* campaign= */ true));
-            cycle.dispatch();
+        nextProbeNanos = context.nowNanos() + probes.intervalNanos();
+        if (rules.election().startsAlone(context.nowNanos())) {
+            context.step(firstEntry(/* campaign= */ true));
+            context.dispatch();
         }
     }
 

@@ -21,13 +21,13 @@ import io.balsa.raft.internal.core.message.LevelReply;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.runtime.agent.Clock;
 import io.balsa.raft.internal.runtime.apply.ApplyAgent;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.MessageFilter;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.consensus.Pacer;
 import io.balsa.raft.internal.runtime.consensus.Peers;
 import io.balsa.raft.internal.runtime.consensus.ProposalFilter;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
 import io.balsa.raft.internal.runtime.request.Completer;
 import io.balsa.raft.internal.runtime.request.Proposal;
 import io.balsa.raft.internal.runtime.state.GroupState;
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * the members, appends the new state, and appends it again once it is committed. Runs on the consensus thread; any thread may submit
  * requests or stop it.
  */
-public final class GroupStateCoordinator implements Duty, MessageFilter, ProposalFilter {
+public final class GroupStateCoordinator implements FeatureTask, MessageFilter, ProposalFilter {
 
     private static final int MAX_REQUESTS = 64;
 
@@ -149,7 +149,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
         timeoutNanos = config.electionTimeout().toNanos();
         nextAutomaticNanos = clock.nanoTime();
         lastNonce = nextAutomaticNanos
-                ^ history.stamper().stamp(core.self()).storeId(); // differs between stores and restarts
+                ^ history.headerWriter().header(core.self()).storeId(); // differs between stores and restarts
     }
 
     public CompletableFuture<FeatureStatus> status() {
@@ -179,20 +179,20 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     }
 
     /** Appends the changed state as the leader's next entry, unless another change is under way. */
-    public void appendIfSettled(UnaryOperator<GroupState> change, Cycle cycle) {
+    public void appendIfSettled(UnaryOperator<GroupState> change, FeatureContext context) {
         if (isSettled()
                 && log.committed().confirmed()
-                && cycle.nowNanos() - nextAutomaticNanos >= 0
+                && context.nowNanos() - nextAutomaticNanos >= 0
                 && requests.stream().noneMatch(Activation.class::isInstance)) {
-            append(new StateEntry(change.apply(log.committed()), new CompletableFuture<>()), cycle);
+            append(new StateEntry(change.apply(log.committed()), new CompletableFuture<>()), context);
         }
     }
 
-    private void append(Proposal entry, Cycle cycle) {
-        if (!cycle.append(entry)) {
-            nextAutomaticNanos = cycle.nowNanos() + timeoutNanos; // for instance, the disk is full
+    private void append(Proposal entry, FeatureContext context) {
+        if (!context.append(entry)) {
+            nextAutomaticNanos = context.nowNanos() + timeoutNanos; // for instance, the disk is full
         }
-        cycle.dispatch();
+        context.dispatch();
     }
 
     /** Completes with the history id. {@code despite} is the id of a history that the operator has given up, or 0. */
@@ -220,11 +220,11 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
 
     /** Notes the replies to the surveys, even those of a peer that the {@link HistoryGate} refuses afterwards. */
     @Override
-    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+    public boolean admits(Message message, MessageHeader header, FeatureContext context) {
         if (message instanceof LevelReply reply) {
             for (Request<?> request : requests) {
                 if (request.survey != null) {
-                    request.survey.onReply(reply, stamp);
+                    request.survey.onReply(reply, header);
                 }
             }
         }
@@ -261,22 +261,22 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     }
 
     @Override
-    public void poll(Cycle cycle) {
-        Optional<Proposal> entry = advanceRequests(cycle.nowNanos());
+    public void poll(FeatureContext context) {
+        Optional<Proposal> entry = advanceRequests(context.nowNanos());
         if (entry.isPresent()) {
-            append(entry.get(), cycle);
+            append(entry.get(), context);
         }
         if (election.isPresent()) {
-            cycle.step(election.get());
+            context.step(election.get());
             election = Optional.empty();
-            cycle.dispatch();
+            context.dispatch();
         }
         if (trials.isOpen()) {
-            trials.poll(this::awaitsAppend, cycle.nowNanos());
+            trials.poll(this::awaitsAppend, context.nowNanos());
         }
         heldInCycle = false;
-        history.guard().poll(cycle);
-        history.bootstrapHealth().update(cycle.nowNanos());
+        history.guard().poll(context);
+        history.bootstrapHealth().update(context.nowNanos());
     }
 
     public boolean isTryingMigration() {
@@ -394,7 +394,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
             request.survey = null;
             hasWork = true;
         } else if (failure.isEmpty() && election.isEmpty() && request.progress.start(survey.replies())) {
-            history.stamper().onBootstrapRequested(request.despite);
+            history.headerWriter().onBootstrapRequested(request.despite);
             election = Optional.of(history.guard().firstEntry(/* campaign= */ true));
         }
         failure.ifPresent(

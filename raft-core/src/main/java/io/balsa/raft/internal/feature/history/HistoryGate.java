@@ -14,11 +14,11 @@ import io.balsa.raft.internal.core.message.LevelProbe;
 import io.balsa.raft.internal.core.message.LevelReply;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.RequestVote;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.HeaderCodec;
 import io.balsa.raft.internal.runtime.consensus.InputObserver;
 import io.balsa.raft.internal.runtime.consensus.MessageFilter;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
-import io.balsa.raft.internal.runtime.consensus.StampCodec;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.state.GroupState;
 import io.balsa.raft.internal.runtime.state.ReplicatedState;
 import java.nio.ByteBuffer;
@@ -34,7 +34,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     private final GroupLog log;
     private final IdentityRules rules;
     private final PeerLinks links;
-    private final Stamper stamper;
+    private final HeaderWriter headerWriter;
     private final HistoryProbes probes;
     private final HistoryHealth health;
     // The committed history id and the packed levels, both as of the last call of isSteady.
@@ -46,14 +46,14 @@ public final class HistoryGate implements MessageFilter, InputObserver {
             GroupLog log,
             IdentityRules rules,
             PeerLinks links,
-            Stamper stamper,
+            HeaderWriter headerWriter,
             HistoryProbes probes,
             HistoryHealth health) {
         this.core = core;
         this.log = log;
         this.rules = rules;
         this.links = links;
-        this.stamper = stamper;
+        this.headerWriter = headerWriter;
         this.probes = probes;
         this.health = health;
     }
@@ -62,31 +62,31 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     boolean isSteady() {
         GroupState committed = log.committed();
         steadyHistory = committed.history().id();
-        steadyLevels = StampCodec.packed(committed.levels());
+        steadyLevels = HeaderCodec.packed(committed.levels());
         return !log.hasPending()
                 && log.isEstablished()
                 && committed.requiresHistoryIds()
                 && !rules.histories().isCopying()
-                && stamper.supported().highest().isAtLeast(committed.levels())
+                && headerWriter.supported().highest().isAtLeast(committed.levels())
                 && problems().isEmpty();
     }
 
     /** Whether the frame is from a supported release, at the history and levels at which this gate was steady. Allocates nothing. */
     public boolean sharesHistory(ByteBuffer frame) {
-        return StampCodec.matches(frame, steadyHistory, steadyLevels, links.requiredLevel());
+        return HeaderCodec.matches(frame, steadyHistory, steadyLevels, links.requiredLevel());
     }
 
     /**
-     * Judges a message by its stamp. No {@link HistoryMessage} reaches the later filters or the core.
+     * Judges a message by its header. No {@link HistoryMessage} reaches the later filters or the core.
      *
      * @throws IllegalStateException if the leader has committed levels above those this node supports
      */
     @Override
-    public boolean admits(Message message, Stamp peer, Cycle cycle) {
+    public boolean admits(Message message, MessageHeader peer, FeatureContext context) {
         if (peer.history().exists()
                 && !(log.isEstablished()
                         && peer.history().id() == log.latestHistory().id())) {
-            cycle.dispatch(); // the verdict needs the entries that earlier messages of this cycle have appended
+            context.dispatch(); // the verdict needs the entries that earlier messages of this cycle have appended
         }
         if (message instanceof LevelProbe probe) {
             probes.answer(probe);
@@ -97,20 +97,20 @@ public final class HistoryGate implements MessageFilter, InputObserver {
             rules.seatProbes()
                     .confirmationIn(reply, peer)
                     .map(Input.SeatConfirmed::new)
-                    .ifPresent(cycle::step);
+                    .ifPresent(context::step);
         }
         if (!judge(peer, message) || message instanceof HistoryMessage) {
             return false;
         } else if (message instanceof AppendEntriesAccepted) {
             health.clear(message.from());
         } else if (message instanceof RequestVote) {
-            stamper.onVoteRequested();
+            headerWriter.onVoteRequested();
         }
         return !HistoryRules.isFromLeader(message) || follows(peer, message.from());
     }
 
     /** Returns whether this node works with the sender's release. If a frame does not show the release, the reply to a probe will. */
-    private boolean checkRelease(Stamp peer, Message message) {
+    private boolean checkRelease(MessageHeader peer, Message message) {
         NodeId id = message.from();
         boolean wasTooOld = links.isTooOld(id);
         links.learn(peer, message);
@@ -132,14 +132,14 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         return true;
     }
 
-    private boolean judge(Stamp peer, Message message) {
+    private boolean judge(MessageHeader peer, Message message) {
         NodeId id = message.from();
         IdentityRules.Verdict verdict = rules.judge(peer, message);
         if (rules.owesEvidence(message, verdict)) {
-            probes.showStampIfDue(id);
+            probes.showHeaderIfDue(id);
         }
         switch (verdict) {
-            case SENDER_BEHIND -> probes.showStampIfDue(id);
+            case SENDER_BEHIND -> probes.showHeaderIfDue(id);
             case SENDER_FOREIGN -> {
                 health.onForeign(id, peer.history(), log.latestHistory());
                 probes.refuseIfDue(id);
@@ -155,10 +155,10 @@ public final class HistoryGate implements MessageFilter, InputObserver {
      * Whether this node may follow the leader. A node acknowledges nothing at levels that it does not support.
      * Otherwise the node could be promoted to a voter, and then stop.
      */
-    private boolean follows(Stamp leader, NodeId id) {
-        SupportedLevels supported = stamper.supported();
+    private boolean follows(MessageHeader leader, NodeId id) {
+        SupportedLevels supported = headerWriter.supported();
         if (!supported.highest().isAtLeast(leader.levels())) {
-            probes.showStamp(id);
+            probes.showHeader(id);
             throw new IllegalStateException(ReplicatedState.unsupported(leader.levels(), supported));
         }
         boolean joining = core.lastIndex() == 0 && !core.membership().contains(core.self());

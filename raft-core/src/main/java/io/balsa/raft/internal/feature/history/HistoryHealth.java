@@ -10,7 +10,7 @@ import io.balsa.raft.internal.core.identity.Evidence;
 import io.balsa.raft.internal.core.identity.History;
 import io.balsa.raft.internal.runtime.agent.Clock;
 import io.balsa.raft.internal.runtime.agent.NodeLog;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.shared.support.SmallMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ public final class HistoryHealth {
     }
 
     /** An id that is not committed is no problem, because it may just have lost to the known history. */
-    void onAgainstEvidence(NodeId id, Stamp peer, Evidence evidence) {
+    void onAgainstEvidence(NodeId id, MessageHeader peer, Evidence evidence) {
         if (peer.established()) {
             report(
                     id,

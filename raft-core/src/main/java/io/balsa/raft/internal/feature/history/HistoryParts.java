@@ -6,7 +6,7 @@ import io.balsa.raft.internal.core.identity.IdentityRules;
 public record HistoryParts(
         IdentityRules rules,
         PeerLinks links,
-        Stamper stamper,
+        HeaderWriter headerWriter,
         HistoryProbes probes,
         HistoryGate gate,
         BootstrapGuard guard,

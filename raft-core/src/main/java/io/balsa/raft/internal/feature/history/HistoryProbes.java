@@ -12,29 +12,34 @@ import io.balsa.raft.internal.core.message.LevelReply;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.MessageCodec;
 import io.balsa.raft.internal.runtime.agent.Sender;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Sends and answers the {@link io.balsa.raft.internal.core.message.HistoryMessage}s, with which nodes show each other their stamps. Runs on the consensus thread. */
+/** Sends and answers the {@link io.balsa.raft.internal.core.message.HistoryMessage}s, with which nodes show each other their headers. Runs on the consensus thread. */
 public final class HistoryProbes {
 
     private final RaftCore core;
     private final IdentityRules rules;
     private final PeerLinks links;
-    private final Stamper stamper;
+    private final HeaderWriter headerWriter;
     private final Transport transport;
     private long nextRoundNanos;
 
     public HistoryProbes(
-            RaftCore core, IdentityRules rules, PeerLinks links, Stamper stamper, Transport transport, long nowNanos) {
+            RaftCore core,
+            IdentityRules rules,
+            PeerLinks links,
+            HeaderWriter headerWriter,
+            Transport transport,
+            long nowNanos) {
         this.core = core;
         this.rules = rules;
         this.links = links;
-        this.stamper = stamper;
+        this.headerWriter = headerWriter;
         this.transport = transport;
         nextRoundNanos = nowNanos;
     }
@@ -44,15 +49,16 @@ public final class HistoryProbes {
         Report report = answer.report() instanceof Report.EmptyMember member && !transport.hasSocketAddresses()
                 ? member.asWritten()
                 : answer.report();
-        Stamp stamp = stamper.stamp(probe.from()).withHeardOf(answer.heardOf()).with(report);
+        MessageHeader header =
+                headerWriter.header(probe.from()).withHeardOf(answer.heardOf()).with(report);
         send(
                 probe.from(),
-                MessageCodec.encode(stamp.encode().array(), new LevelReply(core.self(), probe.from(), probe.nonce())));
+                MessageCodec.encode(header.encode().array(), new LevelReply(core.self(), probe.from(), probe.nonce())));
     }
 
     /**
      * Probes the members that a bootstrap or an empty seat waits for. Also probes the members whose release is unknown or too old:
-     * release 1 cannot decode a stamp, and would otherwise look like a silent node.
+     * release 1 cannot decode a header, and would otherwise look like a silent node.
      */
     public void poll(boolean hasHistory, long nowNanos) {
         for (NodeId member : rules.election().awaited()) {
@@ -92,24 +98,24 @@ public final class HistoryProbes {
         send(peer, MessageCodec.encode(new LeaderProbe(core.self(), peer)));
     }
 
-    void showStampIfDue(NodeId peer) {
+    void showHeaderIfDue(NodeId peer) {
         if (links.takeNoticeTurn(peer)) {
-            showStamp(peer);
+            showHeader(peer);
         }
     }
 
-    void showStamp(NodeId peer) {
-        sendStamped(new LevelReply(core.self(), peer, LevelProbe.NO_SURVEY));
+    void showHeader(NodeId peer) {
+        sendWithHeader(new LevelReply(core.self(), peer, LevelProbe.NO_SURVEY));
     }
 
     void refuseIfDue(NodeId peer) {
         if (links.takeNoticeTurn(peer)) {
-            sendStamped(new HistoryRefusal(core.self(), peer));
+            sendWithHeader(new HistoryRefusal(core.self(), peer));
         }
     }
 
-    void sendStamped(Message message) {
-        send(message.to(), MessageCodec.encode(stamper.noticeFor(message.to()), message));
+    void sendWithHeader(Message message) {
+        send(message.to(), MessageCodec.encode(headerWriter.noticeFor(message.to()), message));
     }
 
     private void send(NodeId peer, List<ByteBuffer> parts) {

@@ -7,7 +7,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.identity.History;
 import io.balsa.raft.internal.core.message.LevelReply;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.state.GroupState;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,7 @@ public final class LevelSurvey {
     private final HistoryProbes probes;
     private final long nonce;
     private final long retryNanos;
-    private final SortedMap<NodeId, Stamp> replies = new TreeMap<>();
+    private final SortedMap<NodeId, MessageHeader> replies = new TreeMap<>();
     private int rounds;
     private long deadlineNanos;
 
@@ -34,12 +34,12 @@ public final class LevelSurvey {
         probes = history.probes();
         this.nonce = nonce;
         retryNanos = timeoutNanos / ATTEMPTS;
-        replies.put(core.self(), history.stamper().stamp(core.self()));
+        replies.put(core.self(), history.headerWriter().header(core.self()));
     }
 
-    public void onReply(LevelReply reply, Stamp stamp) {
+    public void onReply(LevelReply reply, MessageHeader header) {
         if (reply.nonce() == nonce && core.membership().contains(reply.from())) {
-            replies.put(reply.from(), stamp);
+            replies.put(reply.from(), header);
         }
     }
 
@@ -70,8 +70,8 @@ public final class LevelSurvey {
         return replies.keySet().containsAll(core.membership().members().keySet());
     }
 
-    /** The stamps of the members that have replied, this node included. */
-    SortedMap<NodeId, Stamp> replies() {
+    /** The headers of the members that have replied, this node included. */
+    SortedMap<NodeId, MessageHeader> replies() {
         return replies;
     }
 
@@ -83,7 +83,7 @@ public final class LevelSurvey {
 
     public FeatureStatus status(GroupState committed) {
         SortedMap<NodeId, SupportedLevels> supported = new TreeMap<>();
-        replies.forEach((id, stamp) -> supported.put(id, stamp.supported()));
+        replies.forEach((id, header) -> supported.put(id, header.supported()));
         supported.keySet().retainAll(core.membership().members().keySet());
         Optional<String> history =
                 Optional.of(committed.history()).filter(History::exists).map(History::toString);
@@ -113,11 +113,11 @@ public final class LevelSurvey {
         }
         History history = current.history().exists() ? current.history() : adoptOrCreateHistory();
         SortedMap<NodeId, Long> enrolled = new TreeMap<>();
-        replies.forEach((id, stamp) -> {
+        replies.forEach((id, header) -> {
             // An id that a deposed leader's activation chose will be overwritten, so the member's data still has none.
-            boolean hasNoId = !stamp.history().exists() || (stamp.history().upgraded() && !stamp.established());
-            if (hasNoId || stamp.history().id() == history.id()) {
-                enrolled.put(id, stamp.storeId());
+            boolean hasNoId = !header.history().exists() || (header.history().upgraded() && !header.established());
+            if (hasNoId || header.history().id() == history.id()) {
+                enrolled.put(id, header.storeId());
             }
         });
         return new GroupState(levels, history, false, enrolled);
@@ -129,9 +129,9 @@ public final class LevelSurvey {
      */
     private History adoptOrCreateHistory() {
         return replies.values().stream()
-                .filter(stamp -> stamp.established() && !stamp.requiresHistoryIds())
-                .map(stamp ->
-                        new History(stamp.history().id(), true, stamp.history().forks()))
+                .filter(header -> header.established() && !header.requiresHistoryIds())
+                .map(header -> new History(
+                        header.history().id(), true, header.history().forks()))
                 .findFirst()
                 .orElse(new History(nonce, true, List.of()));
     }

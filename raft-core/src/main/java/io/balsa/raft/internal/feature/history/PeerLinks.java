@@ -7,13 +7,13 @@ import io.balsa.raft.internal.core.identity.HistoryRules;
 import io.balsa.raft.internal.core.message.LevelReply;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.runtime.agent.Clock;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.shared.support.SmallMap;
 import io.balsa.raft.internal.shared.version.PeerLevel;
 import java.util.Map;
 
 /**
- * Detects each peer's release from its stamps, and limits how often the peer is probed or notified. Runs on the consensus thread; any thread
+ * Detects each peer's release from its headers, and limits how often the peer is probed or notified. Runs on the consensus thread; any thread
  * may call the methods that only read.
  */
 public final class PeerLinks {
@@ -55,8 +55,8 @@ public final class PeerLinks {
         return requiredLevel;
     }
 
-    /** A node of any release sends no stamp while it has no history id, but only release 1 replies to a probe without one. */
-    void learn(Stamp peer, Message message) {
+    /** A node of any release sends no header while it has no history id, but only release 1 replies to a probe without one. */
+    void learn(MessageHeader peer, Message message) {
         Link link = link(message.from());
         link.hasHistory = peer.history().exists();
         // Any other message may be a late one from a process that ran another build.
@@ -86,8 +86,8 @@ public final class PeerLinks {
         return link == null ? Release.UNKNOWN : link.release;
     }
 
-    /** Whether to stamp a frame to this peer while the group's level allows frames without stamps. */
-    boolean takesStamps(NodeId peer, boolean hasOwnHistory) {
+    /** Whether to put a header on a frame to this peer while the group's level allows frames without headers. */
+    boolean takesHeaders(NodeId peer, boolean hasOwnHistory) {
         Link link = links.get(peer);
         return hasOwnHistory || (link != null && link.hasHistory);
     }

@@ -5,8 +5,8 @@ import io.balsa.raft.internal.core.Input;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.identity.History;
 import io.balsa.raft.internal.runtime.apply.ApplyAgent;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.ProposalFilter;
 import io.balsa.raft.internal.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.internal.runtime.state.Failures;
@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * Keeps a skipped command skipped. A leader logs the skips that its state holds (ADR 275). A restored node compacts them out of its log
  * before it admits a member, which would reach the command before the record (ADR 276). Runs on the consensus thread.
  */
-public final class SkipKeeper implements Duty, ProposalFilter {
+public final class SkipKeeper implements FeatureTask, ProposalFilter {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long SNAPSHOT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -55,19 +55,19 @@ public final class SkipKeeper implements Duty, ProposalFilter {
     }
 
     @Override
-    public void poll(Cycle cycle) {
-        polledNanos = cycle.nowNanos();
+    public void poll(FeatureContext context) {
+        polledNanos = context.nowNanos();
         if (owesRecord()) {
             List<LogPosition> made = failures.skips().unlogged();
-            coordinator.appendIfSettled(state -> state.withSkips(state.skips().logging(made)), cycle);
+            coordinator.appendIfSettled(state -> state.withSkips(state.skips().logging(made)), context);
         }
         long replayed = replayedSkip();
         if (replayed == 0 || apply.appliedIndex() < replayed) {
             return;
         }
         if (snapshots.newestIndex() >= replayed) {
-            cycle.step(new Input.SpaceNeeded()); // discards the trailing entries
-            cycle.dispatch();
+            context.step(new Input.SpaceNeeded()); // discards the trailing entries
+            context.dispatch();
         } else if (polledNanos - nextSnapshotNanos >= 0) {
             nextSnapshotNanos = polledNanos + SNAPSHOT_RETRY_NANOS;
             takeSnapshot.run();

@@ -13,13 +13,13 @@ import io.balsa.raft.internal.core.message.LeaderReply;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.runtime.agent.Clock;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.MessageFilter;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.consensus.Peers;
 import io.balsa.raft.internal.runtime.consensus.ProposalFilter;
 import io.balsa.raft.internal.runtime.consensus.Requests;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
 import io.balsa.raft.internal.runtime.request.Proposal;
 import io.balsa.raft.internal.shared.support.SmallMap;
 import java.util.List;
@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * has a leader, the node is unready and refuses commands. Runs on the consensus thread; any thread may call {@link #problems} and
  * {@link #isSplit}.
  */
-public final class SplitMonitor implements Duty, MessageFilter, ProposalFilter {
+public final class SplitMonitor implements FeatureTask, MessageFilter, ProposalFilter {
 
     /** A peer is probed once per election timeout, and forgotten after this many without news. */
     private static final int REPORTED_TIMEOUTS = 5;
@@ -78,13 +78,13 @@ public final class SplitMonitor implements Duty, MessageFilter, ProposalFilter {
     }
 
     @Override
-    public void poll(Cycle cycle) {
+    public void poll(FeatureContext context) {
         if (peers.isEmpty()) {
             return;
         }
         peers.get().setProbing(isActive());
-        if (isActive() && cycle.nowNanos() - nextProbeNanos >= 0) {
-            nextProbeNanos = cycle.nowNanos() + timeoutNanos;
+        if (isActive() && context.nowNanos() - nextProbeNanos >= 0) {
+            nextProbeNanos = context.nowNanos() + timeoutNanos;
             parts.initialMembership().members().keySet().stream()
                     .filter(id -> !core.membership().contains(id))
                     .forEach(id -> probes.askForLeader(id));
@@ -92,9 +92,9 @@ public final class SplitMonitor implements Duty, MessageFilter, ProposalFilter {
     }
 
     @Override
-    public boolean admits(Message message, Stamp peer, Cycle cycle) {
+    public boolean admits(Message message, MessageHeader peer, FeatureContext context) {
         if (message instanceof LeaderProbe) {
-            probes.sendStamped(new LeaderReply(core.self(), message.from(), hasLiveLeader()));
+            probes.sendWithHeader(new LeaderReply(core.self(), message.from(), hasLiveLeader()));
             return false;
         }
         if (message instanceof LeaderReply reply) {
@@ -120,7 +120,7 @@ public final class SplitMonitor implements Duty, MessageFilter, ProposalFilter {
                 && 2 * silent < core.membership().voters().size();
     }
 
-    private void observe(NodeId id, Stamp peer, boolean hasLeader) {
+    private void observe(NodeId id, MessageHeader peer, boolean hasLeader) {
         if (!isActive()
                 || !peer.established()
                 || peer.history().id() == log.latest().history().id()) {
@@ -175,7 +175,7 @@ public final class SplitMonitor implements Duty, MessageFilter, ProposalFilter {
 
     /** One of the two clusters will be discarded, with every command that it has acknowledged. */
     @Override
-    public List<Proposal> route(List<Proposal> proposals, Cycle cycle) {
+    public List<Proposal> route(List<Proposal> proposals, FeatureContext context) {
         Optional<ForeignPeer> rival = proposals.isEmpty() ? Optional.empty() : rival();
         if (rival.isEmpty()) {
             return proposals;

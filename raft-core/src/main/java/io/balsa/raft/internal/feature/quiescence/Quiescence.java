@@ -14,8 +14,8 @@ import io.balsa.raft.internal.core.message.PreVote;
 import io.balsa.raft.internal.core.message.RemovalInquiry;
 import io.balsa.raft.internal.runtime.agent.Hosting;
 import io.balsa.raft.internal.runtime.agent.Hosting.Signal;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.InputObserver;
 import io.balsa.raft.internal.runtime.consensus.ProposalHook;
 import io.balsa.raft.internal.shared.support.SmallSet;
@@ -34,13 +34,13 @@ import java.util.function.Consumer;
  * Stops an idle group's timers and restarts them when anything happens (ADR 71). Only timers depend on this class, so
  * a mistake costs availability and never safety. Consensus thread only.
  */
-public final class Quiescence implements Duty, InputObserver, ProposalHook {
+public final class Quiescence implements FeatureTask, InputObserver, ProposalHook {
 
     private final RaftCore core;
     private final Hosting host;
     private final BooleanSupplier obsolete;
     private final BooleanSupplier leaseInUse;
-    private final List<Duty> periodic;
+    private final List<FeatureTask> periodic;
     private final Consumer<Input> step;
     private final OverloadGrace grace;
     private final long idleNanos;
@@ -62,7 +62,7 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
      * @param obsolete whether the replica has been removed from its group
      * @param leaseInUse whether a read has fetched the lease since its last renewal. Later reads skip the core, and the heartbeats of a
      *     crowded host are further apart than the idle time
-     * @param periodic the duties that, while they are not steady, rely on the full cycle that each heartbeat causes
+     * @param periodic the feature tasks that, while they are not steady, rely on the full cycle that each heartbeat causes
      * @param step steps the core without calling {@link #beforeStep}
      */
     public Quiescence(
@@ -71,7 +71,7 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
             RaftConfig config,
             BooleanSupplier obsolete,
             BooleanSupplier leaseInUse,
-            List<Duty> periodic,
+            List<FeatureTask> periodic,
             Consumer<Input> step) {
         this.core = core;
         this.host = host;
@@ -114,8 +114,8 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
     }
 
     @Override
-    public void beforeProposals(Cycle cycle) {
-        nowNanos = cycle.nowNanos();
+    public void beforeProposals(FeatureContext context) {
+        nowNanos = context.nowNanos();
         resume(true);
     }
 
@@ -156,18 +156,18 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
     }
 
     @Override
-    public void poll(Cycle cycle) {
+    public void poll(FeatureContext context) {
         boolean settled = true;
         for (int i = 0; i < periodic.size(); i++) {
             settled &= periodic.get(i).isSteady();
         }
         decide(settled);
         for (int i = 0; core.isQuiescent() && i < periodic.size(); i++) {
-            periodic.get(i).poll(cycle); // lets the duty release memory, because no further cycle is due
+            periodic.get(i).poll(context); // lets the feature task release memory, because no further cycle is due
         }
     }
 
-    /** @param settled whether the other duties can do without periodic cycles */
+    /** @param settled whether the other feature tasks can do without periodic cycles */
     private void decide(boolean settled) {
         if (reliedLeader.isPresent() && (reliedTerm != core.currentTerm() || !reliedLeader.equals(core.leader()))) {
             reliedLeader = Optional.empty();

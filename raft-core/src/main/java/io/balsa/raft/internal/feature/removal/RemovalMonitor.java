@@ -13,11 +13,11 @@ import io.balsa.raft.internal.core.message.RemovalReply;
 import io.balsa.raft.internal.core.message.RequestVoteReply;
 import io.balsa.raft.internal.runtime.agent.Inbox;
 import io.balsa.raft.internal.runtime.agent.Sender;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.LearnerLinks;
 import io.balsa.raft.internal.runtime.consensus.MessageFilter;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every reply to a vote or pre-vote says whether the sender's committed membership lacks the receiver. A replica
  * that does not campaign sends a {@link RemovalInquiry} instead.
  */
-public final class RemovalMonitor implements Duty, MessageFilter {
+public final class RemovalMonitor implements FeatureTask, MessageFilter {
 
     private static final int CHECK_TIMEOUTS = 3; // longer than a follower takes to notice a dead leader
     private static final int FIRST_PAUSE_TIMEOUTS = 2;
@@ -101,7 +101,7 @@ public final class RemovalMonitor implements Duty, MessageFilter {
 
     /** Notes what a message says about this replica. */
     @Override
-    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+    public boolean admits(Message message, MessageHeader header, FeatureContext context) {
         if (message instanceof RemovalReply reply) {
             if (check != null && reply.nonce() == check.nonce) {
                 check.removedAt.merge(reply.from(), reply.removedAt(), Math::max);
@@ -133,7 +133,7 @@ public final class RemovalMonitor implements Duty, MessageFilter {
     }
 
     @Override
-    public void poll(Cycle cycle) {
+    public void poll(FeatureContext context) {
         if (obsolete && (core.leader().isPresent() || !core.provesRemoval(reportedAt))) {
             obsolete = false;
         }
@@ -155,10 +155,10 @@ public final class RemovalMonitor implements Duty, MessageFilter {
     }
 
     /**
-     * The duty that sends the inquiries. Only hosted and self-managed replicas run this duty, and only hosted replicas
+     * The feature task that sends the inquiries. Only hosted and self-managed replicas run this feature task, and only hosted replicas
      * can be deleted.
      */
-    public Duty inquiries() {
+    public FeatureTask inquiries() {
         return new Inquiries();
     }
 
@@ -249,11 +249,11 @@ public final class RemovalMonitor implements Duty, MessageFilter {
         requests.takeAll().forEach(request -> request.completeExceptionally(failure));
     }
 
-    private final class Inquiries implements Duty {
+    private final class Inquiries implements FeatureTask {
 
         @Override
-        public void poll(Cycle cycle) {
-            long nowNanos = cycle.nowNanos();
+        public void poll(FeatureContext context) {
+            long nowNanos = context.nowNanos();
             inquireIfSilent(nowNanos);
             if (hasWork()) {
                 check = new Check(RemovalInquiry.nonceOf(nowNanos), nowNanos, nowNanos + CHECK_TIMEOUTS * timeoutNanos);

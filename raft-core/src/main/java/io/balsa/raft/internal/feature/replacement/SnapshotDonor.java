@@ -10,11 +10,11 @@ import io.balsa.raft.internal.core.message.SnapshotBytes;
 import io.balsa.raft.internal.core.message.SnapshotChunk;
 import io.balsa.raft.internal.runtime.agent.Inbox;
 import io.balsa.raft.internal.runtime.agent.Sender;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.FollowerLoader;
 import io.balsa.raft.internal.runtime.consensus.MessageFilter;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.internal.shared.support.SmallSet;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Serves a peer's {@link SnapshotFetcher}, whatever this node's role. Runs on the consensus thread. */
-public final class SnapshotDonor implements Duty, MessageFilter {
+public final class SnapshotDonor implements FeatureTask, MessageFilter {
 
     private final RaftCore core;
     private final SnapshotPublisher publisher;
@@ -59,7 +59,7 @@ public final class SnapshotDonor implements Duty, MessageFilter {
     }
 
     @Override
-    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+    public boolean admits(Message message, MessageHeader header, FeatureContext context) {
         if (message instanceof ReplacementRequest request) {
             onRequest(request);
         } else if (message instanceof ChunkRequest request) {
@@ -114,7 +114,7 @@ public final class SnapshotDonor implements Duty, MessageFilter {
 
     /** Sends the chunks that were loaded. */
     @Override
-    public void poll(Cycle cycle) {
+    public void poll(FeatureContext context) {
         if (!loaded.isEmpty()) {
             loaded.takeAll().forEach(Runnable::run);
         }

@@ -9,10 +9,10 @@ import io.balsa.raft.internal.core.message.ReplacementRequest;
 import io.balsa.raft.internal.core.message.SnapshotChunk;
 import io.balsa.raft.internal.runtime.agent.Inbox;
 import io.balsa.raft.internal.runtime.agent.Sender;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.MessageFilter;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.internal.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>When a chunk is overdue, the fetcher asks for the snapshot's last byte, the smallest reply that every release can give. That
  * byte travels behind the chunk, so the chunk is lost if the byte arrives first.
  */
-public final class SnapshotFetcher implements Duty, MessageFilter {
+public final class SnapshotFetcher implements FeatureTask, MessageFilter {
 
     /** The election timeouts without a chunk after which another peer is asked, unless the link has proved to be slow. */
     private static final byte MIN_PATIENCE = 5;
@@ -107,8 +107,8 @@ public final class SnapshotFetcher implements Duty, MessageFilter {
     }
 
     @Override
-    public void poll(Cycle cycle) {
-        nowNanos = cycle.nowNanos();
+    public void poll(FeatureContext context) {
+        nowNanos = context.nowNanos();
         if (!stored.isEmpty()) {
             stored.takeAll().forEach(this::onStored);
         }
@@ -172,7 +172,7 @@ public final class SnapshotFetcher implements Duty, MessageFilter {
     }
 
     @Override
-    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+    public boolean admits(Message message, MessageHeader header, FeatureContext context) {
         if (message instanceof SnapshotChunk chunk) {
             onChunk(chunk);
             return false;

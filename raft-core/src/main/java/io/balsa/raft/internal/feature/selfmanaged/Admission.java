@@ -6,10 +6,10 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.identity.History;
-import io.balsa.raft.internal.core.message.Greeting;
+import io.balsa.raft.internal.core.message.JoinProbe;
 import io.balsa.raft.internal.feature.history.GroupLog;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.health.NewAddresses;
 import io.balsa.raft.internal.runtime.health.TransportChecks;
 import io.balsa.raft.storage.LogPosition;
@@ -27,7 +27,7 @@ public final class Admission {
     /** Requests beyond this limit are dropped, and their senders repeat them. */
     private static final int MAX_REQUESTS = 64;
 
-    private record Request(Greeting greeting, long receivedNanos) {}
+    private record Request(JoinProbe joinProbe, long receivedNanos) {}
 
     private final RaftCore core;
     private final GroupLog log;
@@ -43,8 +43,8 @@ public final class Admission {
     }
 
     /** Why the sender cannot join, as far as this node knows. The text is worded for the sender's health report. */
-    public Optional<String> refusal(Greeting greeting) {
-        Member sender = greeting.sender();
+    public Optional<String> refusal(JoinProbe joinProbe) {
+        Member sender = joinProbe.sender();
         NewAddresses addresses = NewAddresses.of(parts.transport());
         for (Member member : core.membership().members().values()) {
             boolean sameId = member.id().equals(sender.id());
@@ -59,10 +59,10 @@ public final class Admission {
                 return Optional.empty();
             }
         }
-        return misfit(Stamp.of(greeting.stamp())).or(() -> obstacle(sender));
+        return misfit(MessageHeader.of(joinProbe.header())).or(() -> obstacle(sender));
     }
 
-    private Optional<String> misfit(Stamp sender) {
+    private Optional<String> misfit(MessageHeader sender) {
         History own = log.committed().history();
         Levels levels = log.committed().levels();
         if (!log.isEstablished()) {
@@ -94,12 +94,12 @@ public final class Admission {
         }
     }
 
-    /** Whether the greeting asks to join, and its sender is a non-member that may be added. */
-    public boolean accepts(Greeting greeting) {
-        return greeting.joins()
-                && !core.membership().contains(greeting.sender().id())
-                && includesLatestMembership(greeting.heard())
-                && refusal(greeting).isEmpty();
+    /** Whether the join probe asks to join, and its sender is a non-member that may be added. */
+    public boolean accepts(JoinProbe joinProbe) {
+        return joinProbe.joins()
+                && !core.membership().contains(joinProbe.sender().id())
+                && includesLatestMembership(joinProbe.heard())
+                && refusal(joinProbe).isEmpty();
     }
 
     /**
@@ -114,19 +114,19 @@ public final class Admission {
                 && heard.isAtLeastAsUpToDateAs(new LogPosition(index, core.termAt(Math.max(index, core.baseIndex()))));
     }
 
-    public void add(Greeting greeting, long nowNanos) {
-        NodeId id = greeting.sender().id();
+    public void add(JoinProbe joinProbe, long nowNanos) {
+        NodeId id = joinProbe.sender().id();
         if (requests.size() < MAX_REQUESTS || requests.containsKey(id)) {
-            requests.put(id, new Request(greeting, nowNanos));
+            requests.put(id, new Request(joinProbe, nowNanos));
         }
     }
 
     /** The node to add next. Forgets the requests that are granted, refused or no longer repeated. */
     public Optional<Member> next(long nowNanos) {
         requests.values()
-                .removeIf(request -> nowNanos - request.receivedNanos >= timeoutNanos || !accepts(request.greeting));
+                .removeIf(request -> nowNanos - request.receivedNanos >= timeoutNanos || !accepts(request.joinProbe));
         return requests.values().stream()
-                .map(request -> request.greeting.sender())
+                .map(request -> request.joinProbe.sender())
                 .findFirst();
     }
 }

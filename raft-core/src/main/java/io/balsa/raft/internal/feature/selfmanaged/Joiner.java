@@ -6,7 +6,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.internal.core.RaftCore;
-import io.balsa.raft.internal.core.message.GreetingReply;
+import io.balsa.raft.internal.core.message.JoinProbeReply;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.text.Endpoint;
 import java.util.Map;
@@ -31,12 +31,12 @@ public final class Joiner {
     private final String ownAddress;
     private final long refusalNanos;
     private final long warningNanos;
-    private final Map<NodeId, LogPosition> heard = new TreeMap<>(); // only of peers that this process has greeted
+    private final Map<NodeId, LogPosition> heard = new TreeMap<>(); // only of peers that this process has probed
     private boolean asking = true;
     private boolean answered; // whether a node with data has replied
     private boolean confirmed;
     private boolean warned;
-    private @Nullable GreetingReply refused;
+    private @Nullable JoinProbeReply refused;
 
     public Joiner(RaftCore core, String ownAddress, long timeoutNanos, long nowNanos) {
         this.core = core;
@@ -84,8 +84,8 @@ public final class Joiner {
         return core.membership().contains(core.self());
     }
 
-    /** Records a reply. The caller must have checked that the reply answers a greeting of this process. */
-    public void onAnswer(NodeId from, GreetingReply answer) {
+    /** Records a reply. The caller must have checked that the reply answers a join probe of this process. */
+    public void onAnswer(NodeId from, JoinProbeReply answer) {
         confirmed |= answer.confirms();
         answered |= answer.hasData();
         heard.put(from, answer.last());

@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public final class ListeningTime {
 
-    /** Enough for a later member to notice that it has no leader, and to greet several times. */
+    /** Enough for a later member to notice that it has no leader, and to probe several times. */
     private static final int MIN_TIMEOUTS = 5;
 
     private final long nanos;
@@ -35,11 +35,11 @@ public final class ListeningTime {
                 reconnect = time;
             }
         }
-        long reconnectAndGreetNanos = reconnect.toNanos() + timeoutNanos;
-        nanos = Math.max(MIN_TIMEOUTS * timeoutNanos, reconnectAndGreetNanos);
+        long reconnectAndProbeNanos = reconnect.toNanos() + timeoutNanos;
+        nanos = Math.max(MIN_TIMEOUTS * timeoutNanos, reconnectAndProbeNanos);
         sentence = "it has just started, and listens for " + format(nanos)
                 + " for nodes with data, because such a node may need "
-                + (nanos > reconnectAndGreetNanos
+                + (nanos > reconnectAndProbeNanos
                         ? "several election timeouts to call"
                         : format(reconnect.toNanos()) + " to reconnect to " + slowest);
     }

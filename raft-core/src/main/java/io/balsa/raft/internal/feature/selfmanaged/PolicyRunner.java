@@ -12,7 +12,7 @@ import io.balsa.raft.internal.feature.history.GroupLog;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.consensus.AdminRequest;
 import io.balsa.raft.internal.runtime.consensus.AdminRequests;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -68,20 +68,20 @@ final class PolicyRunner {
      * Evaluates the policy if that is due. No timer is needed, because a leader runs a full cycle for each heartbeat.
      * The core must have no Ready pending.
      */
-    void poll(Cycle cycle) {
-        long nowNanos = cycle.nowNanos();
+    void poll(FeatureContext context) {
+        long nowNanos = context.nowNanos();
         observer.trackDemotions();
         if (core.role() != RaftRole.LEADER) {
             pending = List.of();
             ownChange = false;
         } else if (nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + core.heartbeatIntervalNanos() / 2;
-            evaluate(cycle);
+            evaluate(context);
         }
     }
 
-    private void evaluate(Cycle cycle) {
-        long nowNanos = cycle.nowNanos();
+    private void evaluate(FeatureContext context) {
+        long nowNanos = context.nowNanos();
         Set<NodeId> diverged =
                 divergences.get().stream().map(Divergence::server).collect(Collectors.toSet());
         Planner planner = new Planner(policy, core.membership(), observer.observe(diverged, nowNanos));
@@ -96,7 +96,7 @@ final class PolicyRunner {
         }
         pending = Stream.concat(sentences.stream(), outdatedMembers().stream()).toList();
         if (isSettled() && admin.isIdle() && !log.isPolicyPaused()) {
-            carryOut(planner.decide(joiner), cycle);
+            carryOut(planner.decide(joiner), context);
         }
     }
 
@@ -123,18 +123,18 @@ final class PolicyRunner {
      * Submits the decisions as one change, which the core either appends at once or refuses. A refused change emits no
      * event, and a later evaluation plans it again.
      */
-    private void carryOut(List<Decision> decisions, Cycle cycle) {
+    private void carryOut(List<Decision> decisions, FeatureContext context) {
         if (decisions.isEmpty()) {
             return;
         }
         long index = core.membershipIndex();
         MembershipChange change = Decision.changeOf(decisions, index);
-        cycle.step(admin.ask(AdminRequest.Change.once(_ -> change), core.membership()));
+        context.step(admin.ask(AdminRequest.Change.once(_ -> change), core.membership()));
         if (core.membershipIndex() != index) {
             ownChange = true;
             decisions.forEach(this::announce);
         }
-        cycle.dispatch();
+        context.dispatch();
     }
 
     private void announce(Decision decision) {

@@ -4,17 +4,17 @@ import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.internal.core.identity.History;
-import io.balsa.raft.internal.core.message.Greeting;
-import io.balsa.raft.internal.core.message.GreetingReply;
+import io.balsa.raft.internal.core.message.JoinProbe;
+import io.balsa.raft.internal.core.message.JoinProbeReply;
 import io.balsa.raft.internal.feature.history.GroupLog;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Notices a second cluster of the same name, called a rival. The rival's nodes need not be members of this cluster, so
- * the two clusters may exchange nothing but greetings. Runs on the consensus thread.
+ * the two clusters may exchange nothing but join probes. Runs on the consensus thread.
  */
 public final class RivalMonitor {
 
@@ -35,13 +35,13 @@ public final class RivalMonitor {
      * Checks whether the sender belongs to a rival. A sender that asks to join is skipped: its request is refused, and
      * the sender reports that refusal itself.
      */
-    public void onGreeting(Greeting greeting, long nowNanos) {
-        Stamp stamp = Stamp.of(greeting.stamp());
-        History other = stamp.history();
-        if (!greeting.joins()
-                && stamp.established()
+    public void onJoinProbe(JoinProbe joinProbe, long nowNanos) {
+        MessageHeader header = MessageHeader.of(joinProbe.header());
+        History other = header.history();
+        if (!joinProbe.joins()
+                && header.established()
                 && other.forkFrom(log.committed().history()).isEmpty()) {
-            compare(greeting.sender().id(), other, nowNanos);
+            compare(joinProbe.sender().id(), other, nowNanos);
         }
     }
 
@@ -49,7 +49,7 @@ public final class RivalMonitor {
      * Checks whether a reply comes from a rival. Called only on a leader: a reply lists no forks, so no other node can
      * rule out that the sender's history is a fork of its own.
      */
-    public void onAnswerToLeader(NodeId from, GreetingReply answer, long nowNanos) {
+    public void onAnswerToLeader(NodeId from, JoinProbeReply answer, long nowNanos) {
         compare(from, new History(answer.historyId(), false, List.of()), nowNanos);
     }
 

@@ -11,23 +11,23 @@ import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.identity.BootstrapSurvey;
 import io.balsa.raft.internal.core.identity.FirstElection;
 import io.balsa.raft.internal.core.identity.History;
-import io.balsa.raft.internal.core.message.Greeting;
-import io.balsa.raft.internal.core.message.GreetingReply;
 import io.balsa.raft.internal.core.message.JoinMessage;
+import io.balsa.raft.internal.core.message.JoinProbe;
+import io.balsa.raft.internal.core.message.JoinProbeReply;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.ReleasedEncodings;
 import io.balsa.raft.internal.feature.history.GroupLog;
 import io.balsa.raft.internal.feature.history.HistoryParts;
 import io.balsa.raft.internal.runtime.agent.Inbox;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.runtime.consensus.AdminRequests;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.LearnerLinks;
 import io.balsa.raft.internal.runtime.consensus.MessageFilter;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.consensus.Peers;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import java.nio.ByteBuffer;
@@ -41,19 +41,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * A self-managed node's part of the upkeep (ADR 112). It greets the other nodes until this node is a member, replies to
- * their greetings, and runs the membership policy. A <em>greeting</em> announces the sender's address and history, and
+ * A self-managed node's part of the slow path (ADR 112). It probes the other nodes until this node is a member, replies to
+ * their join probes, and runs the membership policy. A <em>join probe</em> announces the sender's address and history, and
  * may ask to join. Runs on the consensus thread, except where noted.
  */
-public final class SelfManagement implements Duty, MessageFilter {
+public final class SelfManagement implements FeatureTask, MessageFilter {
 
     /** Messages beyond this limit are dropped, and their senders repeat them. */
     private static final int MAX_QUEUED = 256;
 
-    private static final int GREETINGS_PER_TIMEOUT = 4;
+    private static final int JOIN_PROBES_PER_TIMEOUT = 4;
 
-    /** A link to another learner outlasts its last greeting, so a learner moves on to the next ones slowly. */
-    private static final int GREETINGS_PER_TURN = 2 * GREETINGS_PER_TIMEOUT;
+    /** A link to another learner outlasts its last join probe, so a learner moves on to the next ones slowly. */
+    private static final int JOIN_PROBES_PER_TURN = 2 * JOIN_PROBES_PER_TIMEOUT;
 
     private static final Problem PAUSED = new Problem(
             Kind.POLICY_PAUSED,
@@ -81,15 +81,15 @@ public final class SelfManagement implements Duty, MessageFilter {
     private final PolicyRunner policy;
     private final Inbox<Received> inbox = new Inbox<>();
     private final AtomicInteger queued = new AtomicInteger();
-    private long nextGreetingNanos;
-    private long greetings;
+    private long nextJoinProbeNanos;
+    private long joinProbes;
     private volatile List<Problem> problems = List.of();
 
     /** @param divergences the members that are known to have diverged, which the policy does not promote */
     public SelfManagement(
             RaftCore core,
             NodeParts parts,
-            Seams seams,
+            NodeEnvironment environment,
             GroupLog log,
             HistoryParts history,
             Peers peers,
@@ -105,19 +105,19 @@ public final class SelfManagement implements Duty, MessageFilter {
         this.obsolete = obsolete;
         self = new Member(
                 parts.self(), parts.options().selfManaged().orElseThrow().ownAddress());
-        incarnation = seams.random().nextLong();
+        incarnation = environment.random().nextLong();
         long timeoutNanos = parts.config().electionTimeout().toNanos();
-        intervalNanos = timeoutNanos / GREETINGS_PER_TIMEOUT;
-        nextGreetingNanos = seams.clock().nanoTime();
+        intervalNanos = timeoutNanos / JOIN_PROBES_PER_TIMEOUT;
+        nextJoinProbeNanos = environment.clock().nanoTime();
         listening = new ListeningTime(parts.transport(), self, parts.initialMembership(), timeoutNanos);
         survey = new BootstrapSurvey(core, log, parts.initialMembership(), timeoutNanos);
         surveyHealth = new SurveyHealth(core, survey, parts.initialMembership(), listening);
         rivals = new RivalMonitor(log, timeoutNanos);
-        joiner = new Joiner(core, self.address(), timeoutNanos, nextGreetingNanos);
+        joiner = new Joiner(core, self.address(), timeoutNanos, nextJoinProbeNanos);
         admission = new Admission(core, log, parts);
         confirmations = new Confirmations(core);
-        policy = new PolicyRunner(core, log, parts, admission, admin, divergences, nextGreetingNanos);
-        peers.greetAs(self);
+        policy = new PolicyRunner(core, log, parts, admission, admin, divergences, nextJoinProbeNanos);
+        peers.joinAs(self);
     }
 
     /**
@@ -130,8 +130,8 @@ public final class SelfManagement implements Duty, MessageFilter {
     }
 
     private void receive(NodeId from, JoinMessage message) {
-        if (message instanceof Greeting greeting) {
-            var _ = Stamp.of(greeting.stamp()); // an invalid stamp must not reach the consensus thread
+        if (message instanceof JoinProbe joinProbe) {
+            var _ = MessageHeader.of(joinProbe.header()); // an invalid header must not reach the consensus thread
         }
         if (queued.incrementAndGet() <= MAX_QUEUED) {
             inbox.put(new Received(from, message));
@@ -146,34 +146,34 @@ public final class SelfManagement implements Duty, MessageFilter {
     }
 
     @Override
-    public boolean admits(Message message, Stamp peer, Cycle cycle) {
-        return survey.admits(peer, message, cycle.nowNanos(), listening.lastsAt(cycle.nowNanos()))
+    public boolean admits(Message message, MessageHeader peer, FeatureContext context) {
+        return survey.admits(peer, message, context.nowNanos(), listening.lastsAt(context.nowNanos()))
                 || (survey.isActive() && election.isOperatorBootstrap(message));
     }
 
     @Override
-    public void poll(Cycle cycle) {
-        long nowNanos = cycle.nowNanos();
+    public void poll(FeatureContext context) {
+        long nowNanos = context.nowNanos();
         listening.onRunning(nowNanos);
         joiner.update();
         List<Received> arrived = inbox.takeAll();
         queued.addAndGet(-arrived.size());
         arrived.forEach(received -> handle(received.from, received.message, nowNanos));
-        List<Greeting> confirmed = confirmations.takeDue();
+        List<JoinProbe> confirmed = confirmations.takeDue();
         confirmed.forEach(this::answer);
-        peers.setGreeting(greets());
-        boolean greets = greets() && nowNanos - nextGreetingNanos >= 0;
-        if (greets) {
-            greet(nowNanos);
+        peers.setJoining(probes());
+        boolean probes = probes() && nowNanos - nextJoinProbeNanos >= 0;
+        if (probes) {
+            sendJoinProbes(nowNanos);
         }
-        if (greets || !arrived.isEmpty() || !confirmed.isEmpty()) {
+        if (probes || !arrived.isEmpty() || !confirmed.isEmpty()) {
             parts.transport().flush();
         }
-        policy.poll(cycle);
+        policy.poll(context);
         publishProblems(nowNanos);
     }
 
-    private boolean greets() {
+    private boolean probes() {
         return awaitsAnswers() || callsInitialMembers();
     }
 
@@ -182,9 +182,9 @@ public final class SelfManagement implements Duty, MessageFilter {
     }
 
     /**
-     * Whether this node must greet the initial members to report that data exists. Empty initial members ask only each
-     * other, so they would not learn of data on other nodes. The leader greets the initial members that are no longer
-     * members. While there is no leader, the members that joined later greet the initial members.
+     * Whether this node must probe the initial members to report that data exists. Empty initial members ask only each
+     * other, so they would not learn of data on other nodes. The leader probes the initial members that are no longer
+     * members. While there is no leader, the members that joined later probe the initial members.
      */
     private boolean callsInitialMembers() {
         Membership initial = parts.initialMembership();
@@ -196,15 +196,15 @@ public final class SelfManagement implements Duty, MessageFilter {
                 : core.leader().isEmpty() && !initial.contains(self.id());
     }
 
-    private void greet(long nowNanos) {
-        nextGreetingNanos = nowNanos + intervalNanos;
+    private void sendJoinProbes(long nowNanos) {
+        nextJoinProbeNanos = nowNanos + intervalNanos;
         joiner.takeWarning(nowNanos).ifPresent(warning -> parts.log().warn("{}", warning));
         Set<NodeId> others = new TreeSet<>(parts.initialMembership().members().keySet());
         if (awaitsAnswers()) {
             others.addAll(
                     survey.isActive() || survey.lacksStoreIds()
                             ? core.membership().members().keySet()
-                            : LearnerLinks.contacts(core.membership(), self.id(), greetings++ / GREETINGS_PER_TURN));
+                            : LearnerLinks.contacts(core.membership(), self.id(), joinProbes++ / JOIN_PROBES_PER_TURN));
             survey.laterSurvivor().ifPresent(others::add);
         } else if (core.role() == RaftRole.LEADER) {
             others.removeAll(core.membership().members().keySet());
@@ -213,90 +213,93 @@ public final class SelfManagement implements Duty, MessageFilter {
         for (NodeId peer : others) {
             send(
                     peer,
-                    new Greeting(
+                    new JoinProbe(
                             self,
                             incarnation,
                             nowNanos,
                             joiner.isAsking(),
                             survey.initialHash(),
                             core.commitIndex(),
-                            history.stamper().stamp(peer).encode(),
+                            history.headerWriter().header(peer).encode(),
                             joiner.heardFrom(peer)));
         }
     }
 
     private void handle(NodeId from, JoinMessage message, long nowNanos) {
-        if (message instanceof GreetingReply answer && answer.incarnation() == incarnation) {
+        if (message instanceof JoinProbeReply answer && answer.incarnation() == incarnation) {
             survey.onAnswer(from, answer);
             election.onCommittedHistory(from, answer.historyId());
             joiner.onAnswer(from, answer);
             if (core.role() == RaftRole.LEADER) {
                 rivals.onAnswerToLeader(from, answer, nowNanos);
             }
-        } else if (message instanceof Greeting greeting) {
-            boolean direct = greeting.sender().id().equals(from);
+        } else if (message instanceof JoinProbe joinProbe) {
+            boolean direct = joinProbe.sender().id().equals(from);
             if (direct) {
-                Stamp stamp = Stamp.of(greeting.stamp());
-                survey.observe(from, stamp, greeting.commitIndex());
-                election.observe(from, stamp);
-                rivals.onGreeting(greeting, nowNanos);
-                answer(greeting);
+                MessageHeader header = MessageHeader.of(joinProbe.header());
+                survey.observe(from, header, joinProbe.commitIndex());
+                election.observe(from, header);
+                rivals.onJoinProbe(joinProbe, nowNanos);
+                answer(joinProbe);
             }
             if ((direct || core.membership().contains(from))
                     && core.leader().isPresent()
-                    && admission.accepts(greeting)) {
+                    && admission.accepts(joinProbe)) {
                 if (core.role() == RaftRole.LEADER) {
-                    admission.add(greeting, nowNanos);
+                    admission.add(joinProbe, nowNanos);
                 } else if (direct) {
-                    send(core.leader().get(), greeting);
+                    send(core.leader().get(), joinProbe);
                 }
             }
         }
     }
 
     /**
-     * Replies to a greeting. A node without a leader refuses no request to join, because its membership may be
+     * Replies to a join probe. A node without a leader refuses no request to join, because its membership may be
      * outdated.
      */
-    private void answer(Greeting greeting) {
+    private void answer(JoinProbe joinProbe) {
         boolean hasData = survey.hasData();
-        long historyId = log.isEstablished() ? log.committed().history().id() : heardOf(greeting);
-        String refusal = greeting.joins() && hasData && core.leader().isPresent()
-                ? admission.refusal(greeting).orElse("")
+        long historyId = log.isEstablished() ? log.committed().history().id() : heardOf(joinProbe);
+        String refusal = joinProbe.joins() && hasData && core.leader().isPresent()
+                ? admission.refusal(joinProbe).orElse("")
                 : evidence()
-                        .or(() -> survey.objectsTo(greeting)
+                        .or(() -> survey.objectsTo(joinProbe)
                                 ? Optional.of(surveyHealth.otherMembers())
                                 : Optional.empty())
                         .filter(_ -> !hasData)
                         .orElse("");
         send(
-                greeting.sender().id(),
-                new GreetingReply(
-                        greeting.incarnation(),
-                        greeting.sentNanos(),
+                joinProbe.sender().id(),
+                new JoinProbeReply(
+                        joinProbe.incarnation(),
+                        joinProbe.sentNanos(),
                         hasData,
                         historyId,
                         refusal,
-                        confirmations.confirms(greeting),
+                        confirmations.confirms(joinProbe),
                         core.last()));
     }
 
     /**
      * The history id for a reply, while this node's own log has no committed id. A node with entries names the history
-     * from which it copied them. An empty node names a history only if the greeting's sender holds that history's first
+     * from which it copied them. An empty node names a history only if the join probe's sender holds that history's first
      * entry, because the sender may not know that the entry is committed.
      */
-    private long heardOf(Greeting greeting) {
+    private long heardOf(JoinProbe joinProbe) {
         long heardOf = history.rules().evidenceToShare();
         return survey.hasData()
-                        || heardOf == Stamp.of(greeting.stamp()).history().id()
+                        || heardOf
+                                == MessageHeader.of(joinProbe.header())
+                                        .history()
+                                        .id()
                 ? heardOf
                 : 0;
     }
 
     /**
      * This node's evidence of an existing cluster, worded as a refusal. Earlier releases do not read the evidence in a
-     * stamp, but they obey a refusal.
+     * header, but they obey a refusal.
      */
     private Optional<String> evidence() {
         long heardOf = election.heardOf();
@@ -331,7 +334,7 @@ public final class SelfManagement implements Duty, MessageFilter {
 
     @Override
     public boolean isSteady() {
-        // A leader that greets initial members can be steady, because it runs a full cycle for each heartbeat.
+        // A leader that probes initial members can be steady, because it runs a full cycle for each heartbeat.
         return !awaitsAnswers();
     }
 
@@ -342,6 +345,6 @@ public final class SelfManagement implements Duty, MessageFilter {
 
     @Override
     public long earlierDeadline(long deadlineNanos) {
-        return greets() && nextGreetingNanos - deadlineNanos < 0 ? nextGreetingNanos : deadlineNanos;
+        return probes() && nextJoinProbeNanos - deadlineNanos < 0 ? nextJoinProbeNanos : deadlineNanos;
     }
 }

@@ -61,7 +61,7 @@ record SurveyHealth(RaftCore core, BootstrapSurvey survey, Membership initial, L
         return new Problem(Kind.AWAITS_MEMBERS, sentence);
     }
 
-    /** The objection to a greeting from a node with other initial members. */
+    /** The objection to a join probe from a node with other initial members. */
     String otherMembers() {
         List<Long> ids =
                 initial.members().keySet().stream().limit(20).map(NodeId::value).toList();

@@ -7,7 +7,7 @@ import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Readiness;
 import io.balsa.raft.internal.core.message.ApplyReport;
 import io.balsa.raft.internal.core.message.ReadRequest;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
 import io.balsa.raft.internal.runtime.request.Proposal;
 import io.balsa.raft.internal.runtime.state.VerdictEntry;
 import io.balsa.raft.internal.runtime.state.VerdictEntry.Verdict;
@@ -101,11 +101,11 @@ final class Judge {
         return question != null;
     }
 
-    private void releaseReads(Cycle cycle) {
+    private void releaseReads(FeatureContext context) {
         if (!parkedReads.isEmpty()) {
-            parkedReads.forEach(read -> cycle.step(new Input.Received(read)));
+            parkedReads.forEach(read -> context.step(new Input.Received(read)));
             parkedReads.clear();
-            cycle.dispatch();
+            context.dispatch();
         }
     }
 
@@ -114,44 +114,44 @@ final class Judge {
      *
      * @param repeats whether unanswered questions are due again
      */
-    boolean poll(@Nullable Thrown first, boolean repeats, Cycle cycle) {
+    boolean poll(@Nullable Thrown first, boolean repeats, FeatureContext context) {
         if (first != null && mayJudge() && isShown(first.index()) && first.index() > testimony.settled()) {
             testimony.settle(first.index());
             core.followers().forEach(peer -> testimony.send(peer.id(), 0, 0));
         }
         if (first == null || first.index() <= testimony.settled()) {
             question = null;
-            releaseReads(cycle);
+            releaseReads(context);
             return false;
         }
         Question asked = question;
         if (asked == null || asked.index != first.index()) {
-            releaseReads(cycle);
-            asked = new Question(first.index(), cycle.nowNanos(), earlierTermsFrom(first.index()));
+            releaseReads(context);
+            asked = new Question(first.index(), context.nowNanos(), earlierTermsFrom(first.index()));
             question = asked;
             announcedTo = 0;
         }
-        announceCommit(asked.index, cycle);
+        announceCommit(asked.index, context);
         if (first.cause() == null) {
             vouch(asked); // the skip setting is the operator's word
         }
-        if (!mayJudge() || !collect(asked, repeats || asked.askedNanos == cycle.nowNanos(), cycle.nowNanos())) {
+        if (!mayJudge() || !collect(asked, repeats || asked.askedNanos == context.nowNanos(), context.nowNanos())) {
             return false;
         }
         SortedMap<Long, String> failed = new TreeMap<>();
         verdicts.open().forEach(thrown -> failed.put(thrown.index(), thrown.className()));
-        return append(new Verdict(failed), cycle);
+        return append(new Verdict(failed), context);
     }
 
     /** A member runs the entry only once a heartbeat has announced its commit, and the whole group would wait for the next one. */
-    private void announceCommit(long index, Cycle cycle) {
+    private void announceCommit(long index, FeatureContext context) {
         long holders = core.followers().stream()
                 .filter(peer -> peer.matchIndex() >= index)
                 .count();
         if (holders > announcedTo) {
             announcedTo = holders;
-            var _ = cycle.read(List.of());
-            cycle.dispatch();
+            var _ = context.read(List.of());
+            context.dispatch();
         }
     }
 
@@ -231,7 +231,7 @@ final class Judge {
     }
 
     /** Works on an operator's request to fail an entry. Returns the outcome once there is one. */
-    Optional<SkipOutcome> skip(long index, boolean isForced, Cycle cycle) {
+    Optional<SkipOutcome> skip(long index, boolean isForced, FeatureContext context) {
         if (verdicts.hasFailed(index)) {
             return Optional.of(SkipOutcome.FAILED);
         }
@@ -239,11 +239,11 @@ final class Judge {
             return Optional.empty();
         }
         // Only a node that waits at the entry is sure to have a state without it, from which the others can rebuild.
-        if (!isAwaited(index, cycle.nowNanos())) {
+        if (!isAwaited(index, context.nowNanos())) {
             return Optional.of(SkipOutcome.NOT_AWAITED);
         }
         if (isForced) {
-            var _ = append(new Verdict(new TreeMap<>(Map.of(index, Verdict.SKIPPED))), cycle);
+            var _ = append(new Verdict(new TreeMap<>(Map.of(index, Verdict.SKIPPED))), context);
         } else if (isShown(index)) {
             return Optional.of(SkipOutcome.SUCCEEDED);
         } else if (question != null && question.index == index) {
@@ -270,14 +270,14 @@ final class Judge {
     }
 
     /** Returns false if the core has refused the entry, as on a full disk. */
-    static boolean append(VerdictEntry entry, Cycle cycle) {
-        boolean isAppended = cycle.append(new Proposal(EntryKind.SESSION, entry.encode()) {
+    static boolean append(VerdictEntry entry, FeatureContext context) {
+        boolean isAppended = context.append(new Proposal(EntryKind.SESSION, entry.encode()) {
             @Override
             public long sizeBytes() {
                 return 0; // it takes no share of the budget for commands
             }
         });
-        cycle.dispatch();
+        context.dispatch();
         return isAppended;
     }
 }

@@ -13,10 +13,10 @@ import io.balsa.raft.internal.core.message.ReadRequest;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.agent.Sender;
 import io.balsa.raft.internal.runtime.apply.ApplyAgent;
-import io.balsa.raft.internal.runtime.consensus.Cycle;
-import io.balsa.raft.internal.runtime.consensus.Duty;
+import io.balsa.raft.internal.runtime.consensus.FeatureContext;
+import io.balsa.raft.internal.runtime.consensus.FeatureTask;
 import io.balsa.raft.internal.runtime.consensus.MessageFilter;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.health.CatchUpMonitor;
 import io.balsa.raft.internal.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.internal.runtime.state.Failures;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * The consensus thread's side of {@link Verdicts}. It passes the committed verdicts to the apply thread, and limits how far that thread may
  * go. It runs the {@link Promises} of a member and the {@link Judge} of a leader. Until an entry throws, it sends and appends nothing.
  */
-public final class VerdictKeeper implements Duty, MessageFilter {
+public final class VerdictKeeper implements FeatureTask, MessageFilter {
 
     /** For how long after a verdict a corrected build is likely to be deployed. */
     private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -150,7 +150,7 @@ public final class VerdictKeeper implements Duty, MessageFilter {
     }
 
     @Override
-    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+    public boolean admits(Message message, MessageHeader header, FeatureContext context) {
         if (message instanceof ReadRequest read) {
             return judge == null || !judge.isCurrent() || !judge.parks(read);
         }
@@ -158,7 +158,7 @@ public final class VerdictKeeper implements Duty, MessageFilter {
             return true;
         }
         if (report.term() == core.currentTerm() && testimony.leads()) {
-            currentJudge().onReport(report, cycle.nowNanos());
+            currentJudge().onReport(report, context.nowNanos());
         } else if (report.term() == core.currentTerm() && core.leader().equals(Optional.of(report.from()))) {
             promises.onReport(report);
         }
@@ -178,11 +178,11 @@ public final class VerdictKeeper implements Duty, MessageFilter {
     }
 
     @Override
-    public void poll(Cycle cycle) {
+    public void poll(FeatureContext context) {
         if (isWoken) {
             isWoken = false;
         }
-        nowNanos = cycle.nowNanos();
+        nowNanos = context.nowNanos();
         verdictNanos = isVerdictNew ? nowNanos : verdictNanos;
         isVerdictRecent = (isVerdictNew || isVerdictRecent) && nowNanos - verdictNanos < RECENT_NANOS;
         isVerdictNew = false;
@@ -192,11 +192,11 @@ public final class VerdictKeeper implements Duty, MessageFilter {
         promises.report(first == null ? 0 : first.index(), trails(), repeats);
         retireJudge();
         CompletableFuture<Void> closing = finished;
-        if (closing != null && !closing.isDone() && advanceClose(cycle)) {
+        if (closing != null && !closing.isDone() && advanceClose(context)) {
             closing.complete(null);
         }
         if (testimony.leads() && !isResigning && (first != null || judge != null || skip != null)) {
-            lead(currentJudge(), repeats, cycle);
+            lead(currentJudge(), repeats, context);
         } else {
             endSkip(new NotLeaderException(Optional.empty()));
         }
@@ -222,14 +222,14 @@ public final class VerdictKeeper implements Duty, MessageFilter {
         return repeats;
     }
 
-    private void lead(Judge current, boolean repeats, Cycle cycle) {
+    private void lead(Judge current, boolean repeats, FeatureContext context) {
         Thrown open = first;
-        if (current.poll(open, repeats, cycle) && open != null) {
+        if (current.poll(open, repeats, context) && open != null) {
             notices.onVerdict(open, nowNanos);
         }
         Skip request = skip;
         if (request != null) {
-            current.skip(request.index, request.isForced, cycle).ifPresent(request.outcome::complete);
+            current.skip(request.index, request.isForced, context).ifPresent(request.outcome::complete);
             endSkipIfDone(request);
         }
     }
@@ -314,7 +314,7 @@ public final class VerdictKeeper implements Duty, MessageFilter {
     }
 
     /** A leader halts its apply thread, and logs how far that has shown entries. A former leader waits until its terms are settled. */
-    private boolean advanceClose(Cycle cycle) {
+    private boolean advanceClose(FeatureContext context) {
         if (!isClosing) {
             isClosing = true;
             giveUpNanos = nowNanos + 2 * timeoutNanos;
@@ -324,7 +324,7 @@ public final class VerdictKeeper implements Duty, MessageFilter {
             verdicts.setLimit(Math.min(verdicts.limit(), apply.appliedIndex()));
         }
         if (isResigning && resignationIndex == 0 && verdicts.respects(apply.appliedIndex() + 1)) {
-            var _ = Judge.append(new Resignation(testimony.shown(), testimony.ledTerms()), cycle);
+            var _ = Judge.append(new Resignation(testimony.shown(), testimony.ledTerms()), context);
             resignationIndex = core.lastIndex();
             giveUpNanos = nowNanos + 2 * core.heartbeatIntervalNanos();
         }

@@ -2,7 +2,7 @@ package io.balsa.raft.internal.runtime.agent;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.internal.shared.support.OversizedTurns;
+import io.balsa.raft.internal.shared.support.LargeCommandLimiter;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import java.util.OptionalInt;
 public final class Oversize {
 
     /** The largest command for which the memory budget sizes the queues. */
-    public static final int ORDINARY_BYTES = OversizedTurns.ORDINARY_BYTES;
+    public static final int ORDINARY_BYTES = LargeCommandLimiter.ORDINARY_BYTES;
 
     /** The threshold of a node whose commands are all ordinary. */
     public static final int NEVER = Integer.MAX_VALUE;

@@ -31,16 +31,16 @@ public final class Sender {
 
     private final Transport transport;
     private final Probe probe;
-    private final Function<Message, byte[]> stamps;
+    private final Function<Message, byte[]> headers;
     private final Predicate<NodeId> refused;
     private volatile boolean repliesOvertake;
 
     /** A {@code refused} peer is sent nothing, because heartbeats would keep it ready while it never catches up. */
-    public Sender(Transport transport, Probe probe, Function<Message, byte[]> stamps, Predicate<NodeId> refused) {
+    public Sender(Transport transport, Probe probe, Function<Message, byte[]> headers, Predicate<NodeId> refused) {
         this.refused = refused;
         this.transport = transport;
         this.probe = probe;
-        this.stamps = stamps;
+        this.headers = headers;
     }
 
     /**
@@ -56,7 +56,7 @@ public final class Sender {
             return;
         }
         probe.onSend(message);
-        List<ByteBuffer> parts = MessageCodec.encode(stamps.apply(message), message);
+        List<ByteBuffer> parts = MessageCodec.encode(headers.apply(message), message);
         boolean overtakes = repliesOvertake
                 && (message instanceof AppendEntriesAccepted || message instanceof AppendEntriesRejected);
         transport.send(message.to(), new Frame(GROUP, overtakes ? Lane.URGENT : laneOf(message), parts));

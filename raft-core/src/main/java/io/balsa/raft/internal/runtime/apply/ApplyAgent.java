@@ -41,7 +41,7 @@ public final class ApplyAgent extends AbstractAgent {
     /** The entries that throw within this time share one verdict. */
     private static final long RUN_AHEAD_NANOS = 20_000_000;
 
-    private final StateHome home;
+    private final StateBackend backend;
     private final Verdicts verdicts;
     private final Holds holds;
 
@@ -88,13 +88,13 @@ public final class ApplyAgent extends AbstractAgent {
             Completer completer,
             ByteBudget pendingBytes,
             Probe probe,
-            StateHome home,
+            StateBackend backend,
             Watches.Factory watchFactory,
             ApplyPace pace) {
         super("apply");
         this.pace = pace;
         this.workMeter = new WorkMeter(pace);
-        this.home = home;
+        this.backend = backend;
         this.replicated = state.replicated;
         this.position = state.position;
         this.restorer = state.restorer;
@@ -106,9 +106,9 @@ public final class ApplyAgent extends AbstractAgent {
         this.reads = new Reads(owner, replicated, watchFactory, completer, probe);
         this.results =
                 new Results(owner, replicated.failures(), reads.callbackRequests(), completer, pendingBytes, probe);
-        this.applier = new RunApplier(state, committed, home, pace, results, probe, this::onProgress, () -> stopped);
+        this.applier = new RunApplier(state, committed, backend, pace, results, probe, this::onProgress, () -> stopped);
         this.verdicts = replicated.failures().verdicts();
-        this.holds = new Holds(state, home, results, reads);
+        this.holds = new Holds(state, backend, results, reads);
         this.pendingBytes = pendingBytes;
         this.probe = probe;
         replicated.application().changes().threads().setApplyThread(this::runsOnCurrentThread);
@@ -145,7 +145,7 @@ public final class ApplyAgent extends AbstractAgent {
 
     /** Adopts a durable state machine's position if the log has confirmed it. First called before the agents start. */
     public void resume() {
-        if (home.resume()) {
+        if (backend.resume()) {
             publishedIndex = position.index();
             measureApplied(publishedIndex, 0);
             probe.onResumed(position.last());
@@ -251,7 +251,7 @@ public final class ApplyAgent extends AbstractAgent {
     /** An entry has thrown. Applies what else is at hand, so that one verdict can cover it, and then waits. */
     private int pause(long limit) {
         turn.begin(pace.clock().nanoTime(), RUN_AHEAD_NANOS);
-        while (!home.hasTransactions() && !stopped && applyQueued(limit) > 0) {
+        while (!backend.hasTransactions() && !stopped && applyQueued(limit) > 0) {
             turn.checkTime();
         }
         steady = false;
@@ -295,7 +295,7 @@ public final class ApplyAgent extends AbstractAgent {
         }
         work += restore(commitIndex);
         if (!restorer.isPending() && !stopped) {
-            work += home.prepare(loads, reads::withdrawViews);
+            work += backend.prepare(loads, reads::withdrawViews);
             resume();
         }
         if (!hasState() || holds.discardIfContradicted()) {
@@ -326,7 +326,7 @@ public final class ApplyAgent extends AbstractAgent {
             verdicts.forgetUpTo(Math.min(position.index(), snapshots.newestIndex()));
         }
         snapshots.onRestoreEnded();
-        boolean settled = home.onCaughtUp();
+        boolean settled = backend.onCaughtUp();
         if (settled) {
             reads.resumeWatches();
         }
@@ -371,7 +371,7 @@ public final class ApplyAgent extends AbstractAgent {
 
     /** Whether there is a state to apply entries to and to read. */
     private boolean hasState() {
-        return !restorer.isPending() && home.isReady();
+        return !restorer.isPending() && backend.isReady();
     }
 
     /** Whether the state can be read: a rebuild must not let it go back in time. */
@@ -395,7 +395,7 @@ public final class ApplyAgent extends AbstractAgent {
         assert results.holdsNothing() : "no transaction should be open when " + snapshot.last() + " is restored";
         position.jump(snapshot);
         var _ = verdicts.claim(position.index());
-        home.onRestored();
+        backend.onRestored();
         publishedIndex = Math.max(publishedIndex, position.index());
         measureApplied(publishedIndex, 0);
         probe.onSnapshot(Probe.SnapshotStage.RESTORED, snapshot);
@@ -431,7 +431,7 @@ public final class ApplyAgent extends AbstractAgent {
     }
 
     private int applyUpTo(long commitIndex) {
-        return home.hasTransactions() ? applyTransaction(commitIndex) : applyRuns(commitIndex);
+        return backend.hasTransactions() ? applyTransaction(commitIndex) : applyRuns(commitIndex);
     }
 
     /** A group that shares its thread uses its whole turn, because it may wait long for the next. */
@@ -448,7 +448,7 @@ public final class ApplyAgent extends AbstractAgent {
     /** Adds queued runs to any loaded ones, commits them together, then completes their futures. */
     private int applyTransaction(long commitIndex) {
         long pacedIndex = results.holdsNothing() ? position.index() + pace.transactionEntries() : commitIndex;
-        long lastIndex = home.applicableIndex(Math.min(commitIndex, pacedIndex));
+        long lastIndex = backend.applicableIndex(Math.min(commitIndex, pacedIndex));
         long maxEntries = position.entries() + RunApplier.MAX_ENTRIES;
         long maxBytes = position.bytes() + RunApplier.MAX_BYTES;
         boolean more = true;
@@ -464,7 +464,7 @@ public final class ApplyAgent extends AbstractAgent {
 
     private void commit() {
         try {
-            home.commit();
+            backend.commit();
         } catch (Throwable e) {
             results.locate(e, position.last());
             throw e;
@@ -515,7 +515,7 @@ public final class ApplyAgent extends AbstractAgent {
                 : "entry " + slice.last() + " should be committed, but the commit index is " + committed.commitIndex();
         assert run.term() >= position.last().term() : run + " should not have an earlier term than " + position.last();
         applier.apply(slice, limit, loaded, turn);
-        if (!home.hasTransactions() && !stopped && !verdicts.isHolding()) {
+        if (!backend.hasTransactions() && !stopped && !verdicts.isHolding()) {
             complete();
         }
     }
@@ -556,7 +556,7 @@ public final class ApplyAgent extends AbstractAgent {
                 || (reads.hasReadyQueries() && isCurrent())
                 || loads.hasArrived()
                 || restorer.hasWork(committed.commitIndex())
-                || (!restorer.isPending() && home.mustPrepare(loads))
+                || (!restorer.isPending() && backend.mustPrepare(loads))
                 || (hasState() && (verdicts.isUnchecked() || (quarantine.isImposed() ? mustTurnAway() : canApply())));
     }
 
@@ -584,7 +584,7 @@ public final class ApplyAgent extends AbstractAgent {
 
     private boolean canApply() {
         long appliedIndex = position.index();
-        return appliedIndex < Math.min(home.applicableIndex(committed.commitIndex()), verdicts.limit())
+        return appliedIndex < Math.min(backend.applicableIndex(committed.commitIndex()), verdicts.limit())
                 && !isLoading()
                 && (committed.at(appliedIndex + 1) != null || committed.loadableIndex() > appliedIndex);
     }
@@ -635,7 +635,7 @@ public final class ApplyAgent extends AbstractAgent {
 
         @Override
         public boolean onReadFailed(Throwable failure) {
-            return home.onReadFailed(failure);
+            return backend.onReadFailed(failure);
         }
 
         @Override

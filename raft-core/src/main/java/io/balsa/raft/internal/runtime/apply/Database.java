@@ -243,7 +243,7 @@ public final class Database {
      *
      * @param currentTerm the node's term, published no later than the commit index
      */
-    public StateHome homeOf(
+    public StateBackend backendOf(
             ApplyAgent.State state,
             CommittedEntries committed,
             LongSupplier currentTerm,
@@ -260,7 +260,7 @@ public final class Database {
     }
 
     /** Takes the database through its startup phases, and commits its transactions. */
-    private final class Home implements StateHome {
+    private final class Home implements StateBackend {
         private final ApplyAgent.State state;
         private final CommittedEntries committed;
         private final LongSupplier currentTerm;

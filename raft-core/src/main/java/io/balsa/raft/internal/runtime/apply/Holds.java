@@ -16,16 +16,16 @@ final class Holds {
     private final ApplyAgent.State state;
     private final Failures failures;
     private final Verdicts verdicts;
-    private final StateHome home;
+    private final StateBackend backend;
     private final Results results;
     private final Reads reads;
     private long replayEnd; // where the last discarded hold had paused
 
-    Holds(ApplyAgent.State state, StateHome home, Results results, Reads reads) {
+    Holds(ApplyAgent.State state, StateBackend backend, Results results, Reads reads) {
         this.state = state;
         this.failures = state.replicated().failures();
         this.verdicts = failures.verdicts();
-        this.home = home;
+        this.backend = backend;
         this.results = results;
         this.reads = reads;
     }
@@ -76,8 +76,8 @@ final class Holds {
     /** A cycle has thrown. Returns whether the state will be rebuilt; if not, the node stops. */
     boolean recoversFrom(Throwable failure, long publishedIndex) {
         boolean recovers = failures.wantsRetry()
-                ? home.discard(NO_WRONG_SNAPSHOT, "applyAll threw at an unknown command")
-                : home.recoversFrom(failure, publishedIndex);
+                ? backend.discard(NO_WRONG_SNAPSHOT, "applyAll threw at an unknown command")
+                : backend.recoversFrom(failure, publishedIndex);
         if (recovers) {
             drop();
         }
@@ -85,7 +85,7 @@ final class Holds {
     }
 
     private void discard(long wrongFrom, String reason) {
-        if (!home.discard(wrongFrom, reason)) {
+        if (!backend.discard(wrongFrom, reason)) {
             throw new IllegalStateException(
                     "the state must be rebuilt, because " + reason
                             + ", but the state machine takes no snapshots. Restart this node, and implement snapshot and restore",

@@ -4,7 +4,7 @@ import io.balsa.raft.internal.runtime.agent.Probe;
 
 /** The home of a state that is not in a database. Only a verdict makes it rebuild. */
 public record Memory(ApplyAgent.State state, CommittedEntries committed, Rebuild rebuild, Probe probe)
-        implements StateHome {
+        implements StateBackend {
 
     @Override
     public boolean isReady() {

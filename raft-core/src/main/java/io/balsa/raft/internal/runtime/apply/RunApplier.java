@@ -20,7 +20,7 @@ final class RunApplier {
     private final ReplicatedState replicated;
     private final AppliedPosition position;
     private final CommittedEntries committed;
-    private final StateHome home;
+    private final StateBackend backend;
     private final ApplyPace pace;
     private final Results results;
     private final Probe probe;
@@ -30,7 +30,7 @@ final class RunApplier {
     RunApplier(
             ApplyAgent.State state,
             CommittedEntries committed,
-            StateHome home,
+            StateBackend backend,
             ApplyPace pace,
             Results results,
             Probe probe,
@@ -39,7 +39,7 @@ final class RunApplier {
         this.replicated = state.replicated();
         this.position = state.position();
         this.committed = committed;
-        this.home = home;
+        this.backend = backend;
         this.pace = pace;
         this.results = results;
         this.probe = probe;
@@ -67,7 +67,7 @@ final class RunApplier {
     private List<RunSlice> batchFrom(RunSlice first, long limit, List<EntryRun> loaded) {
         // A turn cannot end during a call, so a call on a shared thread is also limited in time.
         long maxEntries = pace.sharesThread() ? Math.min(MAX_ENTRIES, pace.affordable(0)) : MAX_ENTRIES;
-        NextCall call = new NextCall(first, home.applicableIndex(limit), maxEntries, MAX_BYTES);
+        NextCall call = new NextCall(first, backend.applicableIndex(limit), maxEntries, MAX_BYTES);
         boolean continues = true;
         for (int i = 0; continues && i < loaded.size(); i++) {
             continues = call.offer(loaded.get(i), loaded.get(i).lastIndex());

@@ -6,8 +6,8 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.runtime.apply.ApplyAgent;
 import io.balsa.raft.internal.shared.support.SmallMap;
 import java.util.List;
@@ -44,19 +44,19 @@ public final class AdminRequests {
         apply.results().failLater(request.future(), new ChangeRefusedException(reason));
     }
 
-    void onNotice(Notice notice) {
-        switch (notice) {
-            case Notice.ChangeDone done
+    void onCoreEvent(CoreEvent coreEvent) {
+        switch (coreEvent) {
+            case CoreEvent.ChangeDone done
             when waiting.remove(done.request()) instanceof AdminRequest.Change change ->
                 apply.results().completeLater(change.future(), done.membership());
-            case Notice.TransferDone done
+            case CoreEvent.TransferDone done
             when waiting.remove(done.request()) instanceof AdminRequest.Transfer transfer ->
                 apply.results().completeLater(transfer.future(), done.leader());
-            case Notice.ChangeRefused refused -> {
+            case CoreEvent.ChangeRefused refused -> {
                 boolean notLeader = refused.reason() == ChangeRefusal.NOT_LEADER;
                 fail(refused.request(), notLeader ? peers.notLeader() : exceptionOf(refused));
             }
-            case Notice.ChangeUnknown unknown -> {
+            case CoreEvent.ChangeUnknown unknown -> {
                 fail(
                         unknown.request(),
                         new OutcomeUnknownException(
@@ -66,7 +66,7 @@ public final class AdminRequests {
         }
     }
 
-    private static RaftException exceptionOf(Notice.ChangeRefused refused) {
+    private static RaftException exceptionOf(CoreEvent.ChangeRefused refused) {
         return refused.cause()
                 .map(cause -> new ChangeRefusedException(refused.reason(), cause))
                 .orElseGet(() -> new ChangeRefusedException(refused.reason()));

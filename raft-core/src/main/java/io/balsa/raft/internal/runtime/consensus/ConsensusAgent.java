@@ -33,12 +33,12 @@ import org.jspecify.annotations.Nullable;
  * {@link Ready} to the {@link ReadyDispatcher}.
  *
  * <p>A <em>routine</em> cycle only replicates commands: it steps proposals, entries, acknowledgements and syncs. A <em>full</em>
- * cycle also runs the {@link Upkeep}. A cycle is full when anything else has happened or is in progress, and about once per
+ * cycle also runs the {@link SlowPath}. A cycle is full when anything else has happened or is in progress, and about once per
  * heartbeat interval (ADR 107).
  */
 public final class ConsensusAgent extends AbstractAgent {
 
-    /** A peer's message, and the frame that carried the message and its {@link Stamp}. */
+    /** A peer's message, and the frame that carried the message and its {@link MessageHeader}. */
     record Arrived(Message message, ByteBuffer frame) {}
 
     private static final long TURN_SLACK_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -47,7 +47,7 @@ public final class ConsensusAgent extends AbstractAgent {
     private final Clock clock;
     private final ReadyDispatcher dispatcher;
     private final Requests requests;
-    private final Upkeep upkeep;
+    private final SlowPath slowPath;
     private final MessageGate gate;
     private final ByteBudget inboxBytes;
     private final Inbox<Arrived> frames = new Inbox<>();
@@ -57,15 +57,15 @@ public final class ConsensusAgent extends AbstractAgent {
     private final CommitTimes times;
     private final CallbackRequests callbacks;
 
-    private boolean steady; // the last upkeep left nothing in progress
-    private boolean leads; // whether this node was the leader at the last upkeep
-    private long nextUpkeepNanos;
+    private boolean steady; // the last slow path left nothing in progress
+    private boolean leads; // whether this node was the leader at the last slow path
+    private long nextSlowPathNanos;
     private long coreTimerNanos; // the core's deadline when it was last read; routine cycles may have postponed it
     private long reportedDeadlineNanos;
     private long steppedSync;
     private volatile long lastSync; // the number of the last durable Ready
     private volatile long lastSyncNanos;
-    private volatile boolean upkeepRequested;
+    private volatile boolean slowPathRequested;
     /** Whether a sync report may wait for the next cycle. This saves a cycle that would only record the sync. */
     private volatile boolean syncsCanWait;
     /** Whether an acknowledgement may wait for the next cycle, because it would commit and send nothing. */
@@ -82,7 +82,7 @@ public final class ConsensusAgent extends AbstractAgent {
             ReadyDispatcher dispatcher,
             Requests requests,
             MessageGate gate,
-            Upkeep upkeep,
+            SlowPath slowPath,
             Pacer pacer) {
         super("consensus");
         this.pacer = pacer;
@@ -92,7 +92,7 @@ public final class ConsensusAgent extends AbstractAgent {
         this.dispatcher = dispatcher;
         this.requests = requests;
         this.gate = gate;
-        this.upkeep = upkeep;
+        this.slowPath = slowPath;
         callbacks = requests.callbacks();
         times = pacer.times();
         batching = new ProposalBatcher(batchConfig, callbacks, times);
@@ -101,22 +101,22 @@ public final class ConsensusAgent extends AbstractAgent {
 
     /** The problems that the features report. Called by any thread. */
     public List<RaftHealth.Problem> problems() {
-        return upkeep.problems();
+        return slowPath.problems();
     }
 
     // --- inputs; called by any thread ---
 
-    /** Makes the next cycle a full one, and wakes the agent. Call it after queueing work for any part of the upkeep. */
-    public void requestUpkeep() {
-        upkeepRequested = true;
+    /** Makes the next cycle a full one, and wakes the agent. Call it after queueing work for any part of the slow path. */
+    public void requestSlowPath() {
+        slowPathRequested = true;
         wake();
     }
 
     /** Queues an input that is never dropped while the agent runs. */
     public void put(Input input) {
         if (!stopped) {
-            upkeep.put(input);
-            requestUpkeep();
+            slowPath.put(input);
+            requestSlowPath();
         }
     }
 
@@ -159,21 +159,21 @@ public final class ConsensusAgent extends AbstractAgent {
     }
 
     public void read(PendingRead<?> read) {
-        upkeep.put(read);
-        upkeepRequested = true;
+        slowPath.put(read);
+        slowPathRequested = true;
         afterRequestUnlessHeld();
     }
 
     /** Reports that a local read waits for an index above the commit index. */
     public void awaitCommit(long index) {
-        if (upkeep.awaitCommit(index)) {
-            requestUpkeep();
+        if (slowPath.awaitCommit(index)) {
+            requestSlowPath();
         }
     }
 
     public void ask(AdminRequest request) {
-        upkeep.put(request);
-        upkeepRequested = true;
+        slowPath.put(request);
+        slowPathRequested = true;
         afterRequest();
     }
 
@@ -235,19 +235,19 @@ public final class ConsensusAgent extends AbstractAgent {
         if (stopped) {
             return 0; // abandoned: all requests have failed
         }
-        if (upkeepRequested) {
-            upkeepRequested = false;
+        if (slowPathRequested) {
+            slowPathRequested = false;
             steady = false;
         }
         if (!steady) {
-            upkeep.takeInputs();
+            slowPath.takeInputs();
         }
         List<Arrived> arrived = frames.takeAll();
         long sync = lastSync;
         // Read the clock after the inboxes. Otherwise a pause in between would backdate messages, and a promise timed
         // from their arrival, such as a leader's lease, would end too soon.
         long nowNanos = clock.nanoTime();
-        boolean routine = steady && !isUpkeepDue(nowNanos) && (leads || proposals.isEmpty());
+        boolean routine = steady && !isSlowPathDue(nowNanos) && (leads || proposals.isEmpty());
         for (int i = 0; i < arrived.size(); i++) {
             inboxBytes.release(arrived.get(i).frame.remaining());
             routine = routine && isRoutine(arrived.get(i));
@@ -259,11 +259,11 @@ public final class ConsensusAgent extends AbstractAgent {
         return work;
     }
 
-    private boolean isUpkeepDue(long nowNanos) {
+    private boolean isSlowPathDue(long nowNanos) {
         if (nowNanos - coreTimerNanos >= 0) {
             coreTimerNanos = core.nextDeadlineNanos();
         }
-        return nowNanos - coreTimerNanos >= 0 || nowNanos - nextUpkeepNanos >= 0;
+        return nowNanos - coreTimerNanos >= 0 || nowNanos - nextSlowPathNanos >= 0;
     }
 
     private boolean isRoutine(Arrived arrived) {
@@ -307,26 +307,26 @@ public final class ConsensusAgent extends AbstractAgent {
     }
 
     private int fullCycle(List<Arrived> arrived, long nowNanos) {
-        int work = upkeep.stepInputs(stepDeferredAcknowledgements(arrived), nowNanos);
-        List<Proposal> routed = upkeep.route(takeProposals());
+        int work = slowPath.stepInputs(stepDeferredAcknowledgements(arrived), nowNanos);
+        List<Proposal> routed = slowPath.route(takeProposals());
         takenProposals = routed;
-        if ((!routed.isEmpty() || !batching.isEmpty()) && upkeep.holds(routed)) {
+        if ((!routed.isEmpty() || !batching.isEmpty()) && slowPath.holds(routed)) {
             batching.hold(routed);
             appendPaced(List.of(), nowNanos);
         } else {
             // Only a leader with no admin request pending lets a batch wait. A non-leader rejects the batch anyway, and
             // a transfer would reject it later. An election takes more than one cycle, so no batch waits into a later
             // term.
-            boolean mayWait = core.role() == RaftRole.LEADER && !upkeep.releasesBatch();
+            boolean mayWait = core.role() == RaftRole.LEADER && !slowPath.releasesBatch();
             if (!mayWait && !(routed.isEmpty() && batching.isEmpty())) {
                 batching.makeDue();
             }
-            if (upkeep.hasTransfer()) {
+            if (slowPath.hasTransfer()) {
                 pacer.beforeTransfer();
             }
             append(routed, nowNanos);
         }
-        work += routed.size() + upkeep.stepRequests(nowNanos);
+        work += routed.size() + slowPath.stepRequests(nowNanos);
         return work + finishFullCycle(takeReady(nowNanos), nowNanos);
     }
 
@@ -350,11 +350,11 @@ public final class ConsensusAgent extends AbstractAgent {
             dispatcher.dispatch(ready);
             work++;
         }
-        work += upkeep.poll(nowNanos);
+        work += slowPath.poll(nowNanos);
         times.afterFullCycle(core, nowNanos);
         leads = core.role() == RaftRole.LEADER;
-        steady = upkeep.isSteady() && (leads || batching.isEmpty());
-        // A duty that is not steady may wait for the replies to heartbeats.
+        steady = slowPath.isSteady() && (leads || batching.isEmpty());
+        // A feature task that is not steady may wait for the replies to heartbeats.
         boolean maySkipRounds = leads && steady && core.isCrowded();
         if (maySkipRounds != core.maySkipRounds()) {
             dispatcher.step(new Input.SkippedRoundsAllowed(maySkipRounds));
@@ -363,7 +363,7 @@ public final class ConsensusAgent extends AbstractAgent {
         // A little more than the time between heartbeats, so that a follower usually receives the next heartbeat first.
         // A leader keeps its pace while it skips rounds, because it watches its state machine and its followers.
         long gapNanos = leads ? core.heartbeatIntervalNanos() : core.maxHeartbeatGapNanos();
-        nextUpkeepNanos = upkeep.earlierAppendDeadline(nowNanos + gapNanos + gapNanos / 4);
+        nextSlowPathNanos = slowPath.earlierAppendDeadline(nowNanos + gapNanos + gapNanos / 4);
         coreTimerNanos = core.nextDeadlineNanos();
         return work;
     }
@@ -404,7 +404,7 @@ public final class ConsensusAgent extends AbstractAgent {
         List<Proposal> batch = core.role() == RaftRole.LEADER ? requests.withoutEarly(admitted) : admitted;
         takenProposals = batch;
         if (!batch.isEmpty()) {
-            upkeep.beforeProposals(nowNanos);
+            slowPath.beforeProposals(nowNanos);
         }
         for (int from = 0; from < batch.size(); ) {
             EntryKind kind = batch.get(from).kind();
@@ -445,17 +445,17 @@ public final class ConsensusAgent extends AbstractAgent {
                 || proposals.needsAgent()
                 || (lastSync != steppedSync && !syncsCanWait)
                 || (mayHoldBatch() && (batching.hasWork() || pacer.hasWork()))
-                || ((upkeepRequested || !steady) && upkeep.hasWork());
+                || ((slowPathRequested || !steady) && slowPath.hasWork());
     }
 
     @Override
     public long nanosToDeadline() {
-        long deadline = upkeep.earlierAppendDeadline(coreDeadlineNanos());
+        long deadline = slowPath.earlierAppendDeadline(coreDeadlineNanos());
         deadline = mayHoldBatch() ? batching.earlierDeadline(deadline) : deadline;
-        deadline = steady ? deadline : upkeep.earlierDeadline(deadline);
+        deadline = steady ? deadline : slowPath.earlierDeadline(deadline);
         if (deadline - reportedDeadlineNanos > 0) {
             reportedDeadlineNanos = deadline;
-            upkeep.expectCycleBy(deadline);
+            slowPath.expectCycleBy(deadline);
         }
         return Math.max(0, deadline - clock.nanoTime());
     }
@@ -484,13 +484,13 @@ public final class ConsensusAgent extends AbstractAgent {
         requests.failAll();
         // The outcome is unknown, because some of these proposals may have been forwarded.
         requests.failUnknown(takenProposals);
-        upkeep.stop();
+        slowPath.stop();
         failQueued();
     }
 
     private void failQueued() {
         requests.failQueued(batching.takeWaiting(), List.of());
         requests.failQueued(proposals.takeAll(), List.of());
-        upkeep.failQueued();
+        slowPath.failQueued();
     }
 }

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.runtime.consensus;
 
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.runtime.health.Watchdog;
@@ -73,10 +73,10 @@ public final class ConsensusMonitor {
         if (ready.repair().isPresent() && !ready.endsRepair()) {
             roleLog.onEntriesLost(ready.term());
         }
-        for (int i = 0; i < ready.notices().size(); i++) {
-            Notice notice = ready.notices().get(i);
-            roleLog.onNotice(notice);
-            if (notice instanceof Notice.StoreLost) {
+        for (int i = 0; i < ready.coreEvents().size(); i++) {
+            CoreEvent coreEvent = ready.coreEvents().get(i);
+            roleLog.onCoreEvent(coreEvent);
+            if (coreEvent instanceof CoreEvent.StoreLost) {
                 // Publish now, so that the node does not report good health until the next heartbeat.
                 members.refresh(core);
             }

@@ -8,7 +8,7 @@ import java.util.List;
  * order, and copies the lists when it is built. A feature that is switched off is in no list.
  */
 public record Features(
-        List<Duty> duties,
+        List<FeatureTask> tasks,
         List<MessageFilter> messageFilters,
         List<ProposalFilter> proposalFilters,
         List<ProposalHook> proposalHooks,

@@ -59,7 +59,7 @@ public final class FollowerLoader {
         return baseIndex;
     }
 
-    public Duty oversizedSends() {
+    public FeatureTask oversizedSends() {
         return oversized;
     }
 

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * Measures in time how far this replica is behind the group, whether its state machine, its disk or its link is the cause. A leader also
  * measures its followers' logs. The consensus thread polls; any thread reads.
  */
-public final class LagMonitor implements Duty {
+public final class LagMonitor implements FeatureTask {
     /** A replay of up to this many entries is treated like any other backlog. */
     private static final int SHORT_REPLAY = 64;
 
@@ -113,21 +113,22 @@ public final class LagMonitor implements Duty {
     }
 
     @Override
-    public void poll(Cycle cycle) {
-        unapplied.update(Math.max(core.commitIndex(), catchUp.leaderCommit()), apply.appliedIndex(), cycle.nowNanos());
+    public void poll(FeatureContext context) {
+        unapplied.update(
+                Math.max(core.commitIndex(), catchUp.leaderCommit()), apply.appliedIndex(), context.nowNanos());
         long replicatedIndex = core.lastIndex();
         List<PeerProgress> followers = members.followers();
         for (int i = 0; i < followers.size(); i++) {
             replicatedIndex = Math.min(replicatedIndex, followers.get(i).matchIndex());
         }
-        unreplicated.update(core.lastIndex(), replicatedIndex, cycle.nowNanos());
+        unreplicated.update(core.lastIndex(), replicatedIndex, context.nowNanos());
 
         // A leader answers no read before it has committed an entry of its term.
         boolean awaitsFirstCommit =
                 core.role() == RaftRole.LEADER && core.termAt(core.commitIndex()) != core.currentTerm();
-        electedNanos = awaitedFirstCommit ? electedNanos : cycle.nowNanos();
+        electedNanos = awaitedFirstCommit ? electedNanos : context.nowNanos();
         awaitedFirstCommit = awaitsFirstCommit;
-        long stallNanos = Math.max(awaitsFirstCommit ? cycle.nowNanos() - electedNanos : 0, core.commitStallNanos());
+        long stallNanos = Math.max(awaitsFirstCommit ? context.nowNanos() - electedNanos : 0, core.commitStallNanos());
         cannotCommit = stallNanos >= thresholdNanos;
         stuck = stallNanos / STUCK_THRESHOLDS >= thresholdNanos;
     }

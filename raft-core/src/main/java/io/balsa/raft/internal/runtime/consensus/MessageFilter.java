@@ -7,8 +7,8 @@ import io.balsa.raft.internal.core.message.Message;
 public interface MessageFilter {
 
     /** Whether the message goes on to the next filter, and finally to the core. */
-    boolean admits(Message message, Stamp stamp, Cycle cycle);
+    boolean admits(Message message, MessageHeader header, FeatureContext context);
 
     /** Called after the last message of a full cycle. A filter that has held messages back can step them now. */
-    default void afterMessages(Cycle cycle) {}
+    default void afterMessages(FeatureContext context) {}
 }

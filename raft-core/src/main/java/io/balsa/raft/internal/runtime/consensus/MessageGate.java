@@ -45,9 +45,9 @@ public final class MessageGate {
     private final Predicate<ByteBuffer> sharesHistory;
     private final CatchUpMonitor catchUp;
     private final DroppedFrameLog droppedFrames;
-    private @Nullable Stamped lastStamped; // of a NodeMessage in this cycle
+    private @Nullable WithHeader lastStamped; // of a NodeMessage in this cycle
 
-    private record Stamped(ByteBuffer frame, Stamp stamp) {}
+    private record WithHeader(ByteBuffer frame, MessageHeader header) {}
 
     /** @param sharesHistory whether a frame has this node's history and levels; it must not allocate */
     public MessageGate(
@@ -74,10 +74,10 @@ public final class MessageGate {
     }
 
     /** Steps the message if every filter admits it. */
-    void receive(Message message, ByteBuffer frame, Cycle cycle) {
-        Stamp stamp;
+    void receive(Message message, ByteBuffer frame, FeatureContext context) {
+        MessageHeader header;
         try {
-            stamp = stampOf(message, frame);
+            header = headerOf(message, frame);
         } catch (MalformedMessageException e) {
             droppedFrames.onDropped(message.from(), frame.remaining(), e);
             return;
@@ -86,26 +86,26 @@ public final class MessageGate {
             return;
         }
         for (MessageFilter filter : filters) {
-            if (!filter.admits(message, stamp, cycle)) {
+            if (!filter.admits(message, header, context)) {
                 return;
             }
         }
         // A NodeMessage gets this far only if its feature is switched off. The core must not see it.
         if (!(message instanceof NodeMessage)) {
             catchUp.onMessage(message);
-            cycle.step(new Input.Received(message, stamp.readiness()));
+            context.step(new Input.Received(message, header.readiness()));
         }
     }
 
-    /** Forwarded commands and their results arrive in bursts with one stamp. Its meaning is the same for every {@link NodeMessage}. */
-    private Stamp stampOf(Message message, ByteBuffer frame) {
+    /** Forwarded commands and their results arrive in bursts with one header. Its meaning is the same for every {@link NodeMessage}. */
+    private MessageHeader headerOf(Message message, ByteBuffer frame) {
         if (!(message instanceof NodeMessage)) {
-            return Stamp.of(frame, message);
+            return MessageHeader.of(frame, message);
         }
-        if (lastStamped == null || !StampCodec.haveSameStamp(lastStamped.frame, frame)) {
-            lastStamped = new Stamped(frame, Stamp.of(frame, message));
+        if (lastStamped == null || !HeaderCodec.haveSameHeader(lastStamped.frame, frame)) {
+            lastStamped = new WithHeader(frame, MessageHeader.of(frame, message));
         }
-        return lastStamped.stamp;
+        return lastStamped.header;
     }
 
     /** Sees a message that a routine cycle steps. */
@@ -113,10 +113,10 @@ public final class MessageGate {
         catchUp.onMessage(message);
     }
 
-    void afterMessages(Cycle cycle) {
+    void afterMessages(FeatureContext context) {
         lastStamped = null;
         for (MessageFilter filter : filters) {
-            filter.afterMessages(cycle);
+            filter.afterMessages(context);
         }
     }
 
@@ -134,6 +134,6 @@ public final class MessageGate {
                 && message.term() == core.currentTerm()
                 && message.to().equals(core.self())
                 && sharesHistory.test(frame)
-                && !(leads && StampCodec.mayReportRestore(frame));
+                && !(leads && HeaderCodec.mayReportRestore(frame));
     }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * the entry. The transport does not report that, so the follower's acknowledgement or a deadline ends the wait. Without the deadline, a
  * follower with a full disk would keep its permit. Silence does not end it, because a stalled link holds the entry too.
  */
-public final class OversizedSends implements Duty {
+public final class OversizedSends implements FeatureTask {
 
     /** The deadline allows one election timeout for each of these, and two more. */
     private static final int BYTES_PER_TIMEOUT = Oversize.ORDINARY_BYTES;
@@ -46,11 +46,11 @@ public final class OversizedSends implements Duty {
     }
 
     @Override
-    public void poll(Cycle cycle) {
+    public void poll(FeatureContext context) {
         if (!sends.isEmpty()) {
             List<PeerProgress> followers = core.followers();
             sends.stream()
-                    .filter(send -> cycle.nowNanos() - send.deadlineNanos >= 0
+                    .filter(send -> context.nowNanos() - send.deadlineNanos >= 0
                             || followers.stream().noneMatch(follower -> awaits(follower, send)))
                     .toList()
                     .forEach(this::end);
@@ -78,7 +78,7 @@ public final class OversizedSends implements Duty {
         return false;
     }
 
-    /** The leader's heartbeats cause enough polls, and its group does not quiesce while this duty is not steady. */
+    /** The leader's heartbeats cause enough polls, and its group does not quiesce while this feature task is not steady. */
     @Override
     public long earlierDeadline(long deadlineNanos) {
         return deadlineNanos;

@@ -22,7 +22,7 @@ import java.util.function.BooleanSupplier;
  * Lets a leader append only as many commands as its state machine can apply soon (ADR 122). The others wait before the log, where they
  * delay no read and can still be refused. The library's own entries do not pass through here. Consensus thread only, unless noted.
  */
-public final class Pacer implements Duty, ProposalFilter {
+public final class Pacer implements FeatureTask, ProposalFilter {
     /** How many renewals may overtake before the first of them is applied. None may wait, because a time entry would overtake it. */
     private static final int MAX_OVERTAKING = 4096;
 
@@ -243,7 +243,7 @@ public final class Pacer implements Duty, ProposalFilter {
     }
 
     @Override
-    public void poll(Cycle cycle) {
+    public void poll(FeatureContext context) {
         flushing = false;
     }
 

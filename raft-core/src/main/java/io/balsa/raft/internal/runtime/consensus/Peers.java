@@ -41,7 +41,7 @@ public final class Peers {
     private Membership membership;
     private Optional<Member> own; // this server's entry in the latest membership that contained this server
     private Optional<Member> configured = Optional.empty(); // a self-managed server knows its own address
-    private boolean greeting;
+    private boolean joining;
     private boolean probing;
     private Optional<String> advertised = Optional.empty();
     private Optional<NodeId> leader = Optional.empty();
@@ -132,18 +132,18 @@ public final class Peers {
      * Advertises this member's address whatever the membership says, and keeps the seeds in the peer list. Called
      * before the first {@link #announce}.
      */
-    public void greetAs(Member member) {
+    public void joinAs(Member member) {
         configured = Optional.of(member);
-        greeting = true;
+        joining = true;
     }
 
     /**
-     * Sets whether this node is sending greetings. A member connects to seeds that are not members only while it greets
+     * Sets whether this node is sending join probes. A member connects to seeds that are not members only while it probes
      * them.
      */
-    public void setGreeting(boolean on) {
-        if (greeting != on) {
-            greeting = on;
+    public void setJoining(boolean on) {
+        if (joining != on) {
+            joining = on;
             announce();
         }
     }
@@ -174,7 +174,7 @@ public final class Peers {
     public void announce() {
         advertise();
         NavigableMap<NodeId, Member> named = new TreeMap<>();
-        if (greeting || probing || !membership.contains(self)) {
+        if (joining || probing || !membership.contains(self)) {
             named.putAll(given.members());
         }
         leader.map(known::get).ifPresent(member -> named.put(member.id(), member));

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * its delay has passed. Runs on the consensus thread.
  *
  * <p>With nearby followers, a batch also waits until the previous batch has completed, and that batch's callers have had time to
- * {@linkplain Refill propose again}. Otherwise the callers would split into two groups, each waiting for the other's write. With
+ * {@linkplain BatchLinger propose again}. Otherwise the callers would split into two groups, each waiting for the other's write. With
  * distant followers, that wait would cost more than a write, so batches only keep a short distance from each other.
  */
 final class ProposalBatcher {
@@ -38,7 +38,7 @@ final class ProposalBatcher {
     private final CallbackRequests callbacks;
     private final CommitTimes times;
     private volatile BatchConfig config;
-    private final Refill refill = new Refill();
+    private final BatchLinger linger = new BatchLinger();
     private int refillTarget;
     private boolean overdue; // whether the next call of due() returns the batch without any wait
     private int commands;
@@ -77,7 +77,7 @@ final class ProposalBatcher {
             bytes += arrived.get(i).command().length;
         }
         boolean distant = times.followersAreDistant();
-        refillTarget = distant ? 0 : refill.target(nowNanos);
+        refillTarget = distant ? 0 : linger.target(nowNanos);
         awaitCompletion(distant || isEnough() ? 0 : lastIndex);
         if (nowNanos - dueNanos() >= 0) {
             releasedNanos = nowNanos;
@@ -105,11 +105,11 @@ final class ProposalBatcher {
     }
 
     void onAppended(int count, long lastIndex) {
-        refill.onAppended(count, lastIndex);
+        linger.onAppended(count, lastIndex);
     }
 
     void onCommitIndex(long index, long nowNanos) {
-        refill.onCommitIndex(index, nowNanos, maxWaitNanos());
+        linger.onCommitIndex(index, nowNanos, maxWaitNanos());
     }
 
     private long maxWaitNanos() {
@@ -170,7 +170,7 @@ final class ProposalBatcher {
             long spacingNanos = Math.min(times.commitNanos() / BATCHES_PER_COMMIT, MAX_SPACING_NANOS);
             waitNanos = spacingNanos - Math.max(0, sinceNanos - releasedNanos);
         } else if (commands < refillTarget) {
-            waitNanos = Math.max(waitNanos, refill.deadlineNanos() - sinceNanos);
+            waitNanos = Math.max(waitNanos, linger.deadlineNanos() - sinceNanos);
         }
         return sinceNanos + Math.max(config.maxDelay().toNanos(), waitNanos);
     }

@@ -5,12 +5,12 @@ import java.util.List;
 
 /**
  * Lets a feature redirect or delay requests in a full cycle. While a feature does either, it must not be
- * {@linkplain Duty#isSteady steady}.
+ * {@linkplain FeatureTask#isSteady steady}.
  */
 public interface ProposalFilter {
 
     /** Returns the proposals that this node should append. The filter may take proposals out, or add some. */
-    default List<Proposal> route(List<Proposal> proposals, Cycle cycle) {
+    default List<Proposal> route(List<Proposal> proposals, FeatureContext context) {
         return proposals;
     }
 

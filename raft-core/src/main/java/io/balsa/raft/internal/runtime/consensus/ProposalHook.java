@@ -7,10 +7,10 @@ package io.balsa.raft.internal.runtime.consensus;
 public interface ProposalHook {
 
     /** Called before the core steps a batch of proposals. */
-    void beforeProposals(Cycle cycle);
+    void beforeProposals(FeatureContext context);
 
     /** Called before the core steps a request for a transfer, or for this node's removal or demotion. The core may refuse it. */
-    default void beforeHandover(Cycle cycle) {}
+    default void beforeHandover(FeatureContext context) {}
 
     /**
      * The earlier of the given time and the time at which this feature must append its next entry. Even a steady leader

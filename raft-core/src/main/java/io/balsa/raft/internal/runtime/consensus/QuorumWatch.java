@@ -44,7 +44,7 @@ public final class QuorumWatch implements MessageFilter, InputObserver {
     }
 
     @Override
-    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+    public boolean admits(Message message, MessageHeader header, FeatureContext context) {
         if (core.membership().contains(message.from())
                 && !gone.contains(message.from())
                 && running.add(message.from())) {
@@ -54,7 +54,7 @@ public final class QuorumWatch implements MessageFilter, InputObserver {
     }
 
     @Override
-    public void afterMessages(Cycle cycle) {
+    public void afterMessages(FeatureContext context) {
         gone.clear();
         CompletableFuture<Void> future = lost;
         if (future != null && !core.isQuorum(id -> id.equals(core.self()) || running.contains(id))) {

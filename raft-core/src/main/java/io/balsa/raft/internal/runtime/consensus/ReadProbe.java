@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.runtime.consensus;
 
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.runtime.agent.Clock;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.Optional;
  * Finds out whether this replica's reads get their read index. A node that is not ready gets no reads, so the probe then sends its own,
  * to learn when they work again. Consensus thread only, unless noted.
  */
-public final class ReadProbe implements Duty {
+public final class ReadProbe implements FeatureTask {
 
     private final RaftCore core;
     private final Requests requests;
@@ -34,25 +34,25 @@ public final class ReadProbe implements Duty {
     }
 
     /** Learns from the outcome of a read. */
-    public void onNotice(Notice notice) {
-        if (notice instanceof Notice.ReadReady) {
+    public void onCoreEvent(CoreEvent coreEvent) {
+        if (coreEvent instanceof CoreEvent.ReadReady) {
             timedOut = false;
             reading = false;
             waitNanos = 0;
-        } else if (notice instanceof Notice.ReadFailed failed) {
-            timedOut = failed.reason() == Notice.Refusal.TIMED_OUT;
+        } else if (coreEvent instanceof CoreEvent.ReadFailed failed) {
+            timedOut = failed.reason() == CoreEvent.Refusal.TIMED_OUT;
         }
     }
 
     @Override
-    public void poll(Cycle cycle) {
-        unanswered.update(requests.lastRead(), requests.answeredRead(), cycle.nowNanos());
-        onCycle(core.currentTerm(), requests.answeredRead() < requests.lastRead(), cycle.nowNanos());
+    public void poll(FeatureContext context) {
+        unanswered.update(requests.lastRead(), requests.answeredRead(), context.nowNanos());
+        onCycle(core.currentTerm(), requests.answeredRead() < requests.lastRead(), context.nowNanos());
         // Health reports a missing leader or a full disk separately, and a retry would fail again at once.
         failing = timedOut || (waitNanos >= thresholdNanos && core.leader().isPresent() && !core.isDiskFull());
         if (failing && !requests.isReading(ownRead)) {
-            ownRead = cycle.read(List.of());
-            cycle.dispatch();
+            ownRead = context.read(List.of());
+            context.dispatch();
         }
     }
 

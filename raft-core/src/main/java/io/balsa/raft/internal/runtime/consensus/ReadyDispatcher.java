@@ -1,8 +1,8 @@
 package io.balsa.raft.internal.runtime.consensus;
 
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.SafetyViolation;
@@ -40,7 +40,7 @@ public final class ReadyDispatcher {
     private long loadableIndex;
     private long lastDispatched; // the number of a Ready
 
-    /** @param beforeSending sees each Ready of a full cycle before its messages are stamped and sent */
+    /** @param beforeSending sees each Ready of a full cycle before its messages get their headers and are sent */
     public ReadyDispatcher(
             RaftCore core,
             Probe probe,
@@ -94,7 +94,7 @@ public final class ReadyDispatcher {
         }
         Ready ready = core.takeReady();
         probe.onReady(core, ready);
-        publishLease(ready.notices());
+        publishLease(ready.coreEvents());
         return ready;
     }
 
@@ -102,11 +102,11 @@ public final class ReadyDispatcher {
      * Lets later reads reuse the lease that the core gave to a read (ADR 201). This must precede the Ready's messages: a follower can show
      * entries to a reader once it knows the commit index, and can be elected once it has a TimeoutNow.
      */
-    private void publishLease(List<Notice> notices) {
+    private void publishLease(List<CoreEvent> coreEvents) {
         Leadership.Published before = leadership.published();
         Leadership.Lease lease = before == null ? null : before.lease();
-        for (int i = 0; i < notices.size(); i++) {
-            if (notices.get(i) instanceof Notice.LeaseReady given) {
+        for (int i = 0; i < coreEvents.size(); i++) {
+            if (coreEvents.get(i) instanceof CoreEvent.LeaseReady given) {
                 lease = leadership.leaseUntil(given.untilNanos());
             }
         }
@@ -139,8 +139,8 @@ public final class ReadyDispatcher {
                 && ready.repair().isEmpty()
                 && ready.loads().isEmpty()
                 && ready.snapshots().equals(SnapshotWork.NONE);
-        for (int i = 0; routine && i < ready.notices().size(); i++) {
-            routine = ready.notices().get(i) instanceof Notice.Appended;
+        for (int i = 0; routine && i < ready.coreEvents().size(); i++) {
+            routine = ready.coreEvents().get(i) instanceof CoreEvent.Appended;
         }
         for (int i = 0; routine && i < ready.entries().size(); i++) {
             routine = GroupState.isUnchangedBy(ready.entries().get(i));
@@ -154,7 +154,7 @@ public final class ReadyDispatcher {
         writeAndSend(ready);
         monitor.publishIndexes(ready);
         if (ready.role() == RaftRole.LEADER) {
-            requests.onNotices(ready.notices());
+            requests.onCoreEvents(ready.coreEvents());
             requests.settle(ready, core);
         }
         commit(ready);
@@ -179,7 +179,7 @@ public final class ReadyDispatcher {
         }
         ready.snapshots().chunk().ifPresent(snapshots::store);
         monitor.publish(ready); // before any future completes, so that its callback sees the new status
-        requests.onNotices(ready.notices());
+        requests.onCoreEvents(ready.coreEvents());
         monitor.publishLeader();
         // The apply agent needs the futures and any installed snapshot before it sees the commit index.
         requests.settle(ready, core);

@@ -6,7 +6,7 @@ import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ProposalRefusedException.Reason;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.runtime.agent.ByteBudget;
@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
- * Tracks the requests submitted to the core and decides their outcomes from its notices. Runs on the consensus thread;
+ * Tracks the requests submitted to the core and decides their outcomes from its core events. Runs on the consensus thread;
  * futures complete on the apply thread.
  */
 public final class Requests {
@@ -41,18 +41,18 @@ public final class Requests {
     private final Leadership leadership;
     private final IntSupplier appendedLevel;
     private final AdminRequests admin;
-    private final Consumer<Notice> observer;
+    private final Consumer<CoreEvent> observer;
     // Only the consensus agent uses these collections, unless the agent hangs: see failAll.
     private final ConcurrentSkipListMap<Long, List<PendingRead<?>>> reads = new ConcurrentSkipListMap<>();
     private final Deque<PendingBatch> appended =
             new ConcurrentLinkedDeque<>(); // not known to be committed; in the order of the log
-    private final Deque<Proposed> proposed = new ConcurrentLinkedDeque<>(); // awaiting a notice
+    private final Deque<Proposed> proposed = new ConcurrentLinkedDeque<>(); // awaiting a core event
     private long lastBatch;
     private long lastRead;
     private BiPredicate<Proposal, RaftException> reclaims = (_, _) -> false;
     private BiPredicate<Long, List<PendingRead<?>>> reclaimsReads = (_, _) -> false;
 
-    /** A submitted batch. Its proposals from position {@code from} onwards still await a notice from the core. */
+    /** A submitted batch. Its proposals from position {@code from} onwards still await a core event from the core. */
     private record Proposed(long batch, int from, List<Proposal> proposals) {
 
         List<Proposal> rest() {
@@ -68,7 +68,7 @@ public final class Requests {
             ByteBudget pendingBytes,
             Leadership leadership,
             IntSupplier appendedLevel,
-            Consumer<Notice> observer) {
+            Consumer<CoreEvent> observer) {
         this.appendedLevel = appendedLevel;
         this.observer = observer;
         this.peers = peers;
@@ -97,36 +97,36 @@ public final class Requests {
         return apply.reads().callbackRequests();
     }
 
-    void onNotices(List<Notice> notices) {
-        for (int i = 0; i < notices.size(); i++) {
-            onNotice(notices.get(i));
+    void onCoreEvents(List<CoreEvent> coreEvents) {
+        for (int i = 0; i < coreEvents.size(); i++) {
+            onCoreEvent(coreEvents.get(i));
         }
-        for (int i = 0; i < notices.size(); i++) {
-            admin.onNotice(notices.get(i));
-            observer.accept(notices.get(i));
+        for (int i = 0; i < coreEvents.size(); i++) {
+            admin.onCoreEvent(coreEvents.get(i));
+            observer.accept(coreEvents.get(i));
         }
     }
 
-    private void onNotice(Notice notice) {
-        switch (notice) {
-            case Notice.Appended added -> onAppended(added);
-            case Notice.ProposalsRefused refused ->
+    private void onCoreEvent(CoreEvent coreEvent) {
+        switch (coreEvent) {
+            case CoreEvent.Appended added -> onAppended(added);
+            case CoreEvent.ProposalsRefused refused ->
                 onRefused(takeProposed(refused.batch()).rest(), refusal(refused.reason()));
-            case Notice.ReadReady ready -> apply.reads().readAt(ready.index(), take(ready.read()), Optional.empty());
-            case Notice.LeaseReady ready ->
+            case CoreEvent.ReadReady ready -> apply.reads().readAt(ready.index(), take(ready.read()), Optional.empty());
+            case CoreEvent.LeaseReady ready ->
                 apply.reads()
                         .readAt(
                                 ready.index(),
                                 take(ready.read()),
                                 Optional.of(leadership.leaseUntil(ready.untilNanos())));
-            case Notice.ReadFailed failed -> onReadFailed(failed);
+            case CoreEvent.ReadFailed failed -> onReadFailed(failed);
             default -> {}
         }
     }
 
-    private void onReadFailed(Notice.ReadFailed failed) {
+    private void onReadFailed(CoreEvent.ReadFailed failed) {
         List<PendingRead<?>> batch = take(failed.read());
-        if (failed.reason() != Notice.Refusal.NOT_LEADER || !reclaimsReads.test(failed.read(), batch)) {
+        if (failed.reason() != CoreEvent.Refusal.NOT_LEADER || !reclaimsReads.test(failed.read(), batch)) {
             failReads(batch, refusal(failed.reason()));
         }
     }
@@ -187,7 +187,7 @@ public final class Requests {
     }
 
     /**
-     * Registers a batch that is about to be given to the core, and returns the batch's number. The core's notices come
+     * Registers a batch that is about to be given to the core, and returns the batch's number. The core's core events come
      * in the order of the batches.
      */
     long propose(List<Proposal> batch) {
@@ -216,20 +216,20 @@ public final class Requests {
         return reads.containsKey(number);
     }
 
-    private void onAppended(Notice.Appended notice) {
-        Proposed batch = takeProposed(notice.batch());
-        assert notice.count() > 0 && batch.from + notice.count() <= batch.proposals.size()
-                : notice + " should cover some of the " + batch.rest().size() + " proposals that await it";
+    private void onAppended(CoreEvent.Appended coreEvent) {
+        Proposed batch = takeProposed(coreEvent.batch());
+        assert coreEvent.count() > 0 && batch.from + coreEvent.count() <= batch.proposals.size()
+                : coreEvent + " should cover some of the " + batch.rest().size() + " proposals that await it";
         assert appended.isEmpty()
-                        || appended.getLast().term() < notice.term()
-                        || appended.getLast().lastIndex() < notice.firstIndex()
-                : notice + " should follow the pending entries of its term";
-        List<Proposal> taken = notice.count() == batch.proposals.size()
+                        || appended.getLast().term() < coreEvent.term()
+                        || appended.getLast().lastIndex() < coreEvent.firstIndex()
+                : coreEvent + " should follow the pending entries of its term";
+        List<Proposal> taken = coreEvent.count() == batch.proposals.size()
                 ? batch.proposals
-                : batch.proposals.subList(batch.from, batch.from + notice.count());
-        appended.add(new PendingBatch(notice.firstIndex(), notice.term(), taken));
-        if (batch.from + notice.count() < batch.proposals.size()) {
-            proposed.addFirst(new Proposed(batch.batch, batch.from + notice.count(), batch.proposals));
+                : batch.proposals.subList(batch.from, batch.from + coreEvent.count());
+        appended.add(new PendingBatch(coreEvent.firstIndex(), coreEvent.term(), taken));
+        if (batch.from + coreEvent.count() < batch.proposals.size()) {
+            proposed.addFirst(new Proposed(batch.batch, batch.from + coreEvent.count(), batch.proposals));
         }
     }
 
@@ -244,7 +244,7 @@ public final class Requests {
         return taken == null ? List.of() : taken;
     }
 
-    private RaftException refusal(Notice.Refusal reason) {
+    private RaftException refusal(CoreEvent.Refusal reason) {
         return switch (reason) {
             case NOT_LEADER -> peers.notLeader();
             case OVERLOADED ->
@@ -260,7 +260,7 @@ public final class Requests {
         };
     }
 
-    /** Passes committed proposals to the apply agent and fails those of a lost term. Call after the notices. */
+    /** Passes committed proposals to the apply agent and fails those of a lost term. Call after the core events. */
     void settle(Ready ready, RaftCore core) {
         while (!appended.isEmpty() && appended.peek().firstIndex() <= ready.commitIndex()) {
             PendingBatch batch = appended.remove();

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.runtime.health;
 
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.message.AppendEntries;
 import io.balsa.raft.internal.core.message.InstallSnapshot;
 import io.balsa.raft.internal.core.message.Message;
@@ -29,8 +29,8 @@ public final class CatchUpMonitor {
     }
 
     /** Learns from the outcome of a read. Called on the consensus thread. */
-    public void onNotice(Notice notice) {
-        if (notice instanceof Notice.ReadReady ready) {
+    public void onCoreEvent(CoreEvent coreEvent) {
+        if (coreEvent instanceof CoreEvent.ReadReady ready) {
             leaderCommit = Math.max(leaderCommit, ready.index());
         }
     }

@@ -3,9 +3,9 @@ package io.balsa.raft.internal.runtime.read;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.internal.runtime.agent.Clock;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.agent.QueryThreads;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.runtime.machine.Application;
 import io.balsa.raft.internal.runtime.machine.Corruption;
 import io.balsa.raft.internal.runtime.request.Completer;
@@ -33,7 +33,7 @@ final class QueryViews {
     private record View(long index, long epoch, Application.View state) {}
 
     private final NodeParts parts;
-    private final Seams seams;
+    private final NodeEnvironment environment;
     private final Application application;
     private final Quarantine quarantine;
     private final Reads.Owner apply;
@@ -53,14 +53,14 @@ final class QueryViews {
 
     QueryViews(
             NodeParts parts,
-            Seams seams,
+            NodeEnvironment environment,
             Application application,
             Quarantine quarantine,
             Reads.Owner apply,
             Reads reads,
             Completer completer) {
         this.parts = parts;
-        this.seams = seams;
+        this.environment = environment;
         this.application = application;
         this.quarantine = quarantine;
         this.reads = reads;
@@ -107,7 +107,7 @@ final class QueryViews {
 
     /** Without threads, queries take turns with the commands. */
     private QueryThreads threads() {
-        return seams.scheduler().queryThreads().orElseGet(() -> new QueryThreads(apply::execute, 1));
+        return environment.scheduler().queryThreads().orElseGet(() -> new QueryThreads(apply::execute, 1));
     }
 
     private @Nullable View capture(long index) {
@@ -200,7 +200,7 @@ final class QueryViews {
     }
 
     private Clock clock() {
-        return seams.clock();
+        return environment.clock();
     }
 
     private final class Query<T> implements QueryRunners.Task {
@@ -251,7 +251,7 @@ final class QueryViews {
         }
 
         private boolean serve(View view, QueryRunners.Turn turn) {
-            lease.ifPresent(_ -> seams.probe().onLeaseRead(index));
+            lease.ifPresent(_ -> environment.probe().onLeaseRead(index));
             return read.serveIf(_ -> runOn(view, turn), () -> isValid(view) && !turn.isDisplaced(), index, completer);
         }
 

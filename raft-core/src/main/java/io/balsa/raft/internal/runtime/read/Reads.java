@@ -3,9 +3,9 @@ package io.balsa.raft.internal.runtime.read;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.internal.runtime.agent.Clock;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.agent.Probe;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.runtime.request.CallbackRequests;
 import io.balsa.raft.internal.runtime.request.Completer;
 import io.balsa.raft.internal.runtime.state.Quarantine;
@@ -71,9 +71,9 @@ public final class Reads {
     }
 
     /** Lets lease reads skip the consensus agent, and queries on views skip the apply agent. Call it before the agent starts. */
-    public void shorten(Leadership leadership, NodeParts parts, Seams seams, Quarantine quarantine) {
+    public void shorten(Leadership leadership, NodeParts parts, NodeEnvironment environment, Quarantine quarantine) {
         if (replicated.application().queryHandler().isPresent()) {
-            views = new QueryViews(parts, seams, replicated.application(), quarantine, owner, this, completer);
+            views = new QueryViews(parts, environment, replicated.application(), quarantine, owner, this, completer);
             replicated.beforeLevelChange(views::withdraw);
         }
         pending.use(leadership, views);

@@ -3,7 +3,7 @@ package io.balsa.raft.internal.runtime.request;
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.internal.shared.access.Completion;
-import io.balsa.raft.internal.shared.support.Patience;
+import io.balsa.raft.internal.shared.support.ClientDeadline;
 import io.balsa.raft.storage.EntryKind;
 import java.util.concurrent.CompletableFuture;
 
@@ -59,16 +59,16 @@ public class Proposal {
     }
 
     /** A session request of a remote client, which has no use for it once its patience has run out. */
-    public static Proposal remote(byte[] request, Patience patience, long arrivedNanos) {
+    public static Proposal remote(byte[] request, ClientDeadline clientDeadline, long arrivedNanos) {
         return new Proposal(EntryKind.SESSION, request, Completion.DIRECT) {
             @Override
             public boolean isTooLateAt(long nanos) {
-                return nanos - arrivedNanos > patience.leftNanos();
+                return nanos - arrivedNanos > clientDeadline.leftNanos();
             }
 
             @Override
             public boolean isRetriedWithin(long limitNanos, long nowNanos) {
-                return !isTooLateAt(nowNanos) && patience.waitedNanos() + (nowNanos - arrivedNanos) < limitNanos;
+                return !isTooLateAt(nowNanos) && clientDeadline.waitedNanos() + (nowNanos - arrivedNanos) < limitNanos;
             }
 
             @Override

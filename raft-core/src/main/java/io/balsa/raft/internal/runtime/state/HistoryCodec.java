@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The encoding of a {@link History}, which stamps and group states share. */
+/** The encoding of a {@link History}, which message headers and group states share. */
 public final class HistoryCodec {
 
     private static final int FORK_BYTES = 3 * Long.BYTES;

@@ -2,7 +2,7 @@ package io.balsa.raft.internal.runtime.telemetry;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.runtime.agent.Probe;
@@ -58,10 +58,10 @@ public final class FlightRecorderProbe implements Probe {
             term = ready.term();
             return;
         }
-        for (Notice notice : ready.notices()) {
-            if (notice instanceof Notice.RoleChanged changed) {
+        for (CoreEvent coreEvent : ready.coreEvents()) {
+            if (coreEvent instanceof CoreEvent.RoleChanged changed) {
                 onRoleChanged(changed);
-            } else if (notice instanceof Notice.MembershipChanged changed) {
+            } else if (coreEvent instanceof CoreEvent.MembershipChanged changed) {
                 onMembershipChanged(changed);
             }
         }
@@ -80,7 +80,7 @@ public final class FlightRecorderProbe implements Probe {
         }
     }
 
-    private void onRoleChanged(Notice.RoleChanged now) {
+    private void onRoleChanged(CoreEvent.RoleChanged now) {
         boolean sameElection = now.role() == RaftRole.CANDIDATE && now.term() == term;
         if (now.term() != term) {
             term = now.term();
@@ -98,7 +98,7 @@ public final class FlightRecorderProbe implements Probe {
         }
     }
 
-    private void onMembershipChanged(Notice.MembershipChanged now) {
+    private void onMembershipChanged(CoreEvent.MembershipChanged now) {
         Recordings.MembershipChange change = begun(new Recordings.MembershipChange());
         if (change.isEnabled()) {
             change.voters = now.membership().voters().toString();

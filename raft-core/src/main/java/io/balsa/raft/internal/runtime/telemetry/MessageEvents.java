@@ -4,7 +4,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.event.ElectionEvent;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.event.MessageEvent;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.message.Message;
@@ -65,8 +65,8 @@ final class MessageEvents {
 
     /** Forgets the peers that a change of the membership has removed. For the consensus agent. */
     void onReady(Ready ready) {
-        for (Notice notice : ready.notices()) {
-            if (notice instanceof Notice.MembershipChanged changed) {
+        for (CoreEvent coreEvent : ready.coreEvents()) {
+            if (coreEvent instanceof CoreEvent.MembershipChanged changed) {
                 lastSent.keySet().retainAll(changed.membership().members().keySet());
                 denials.keySet().retainAll(changed.membership().members().keySet());
             }

@@ -6,8 +6,8 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.message.Heartbeat;
@@ -234,11 +234,11 @@ public final class Meter implements Probe, Durations.Listener {
             commitIndex = ready.commitIndex();
             toCommit.end(commitIndex, nowNanos, this);
         }
-        for (int i = 0; i < ready.notices().size(); i++) {
-            Notice notice = ready.notices().get(i);
-            if (notice instanceof Notice.RoleChanged changed) {
+        for (int i = 0; i < ready.coreEvents().size(); i++) {
+            CoreEvent coreEvent = ready.coreEvents().get(i);
+            if (coreEvent instanceof CoreEvent.RoleChanged changed) {
                 onRoleChanged(changed);
-            } else if (notice instanceof Notice.MembershipChanged changed) {
+            } else if (coreEvent instanceof CoreEvent.MembershipChanged changed) {
                 asked.keySet().retainAll(changed.membership().members().keySet());
                 roundTrips.keySet().retainAll(changed.membership().members().keySet());
             }
@@ -254,7 +254,7 @@ public final class Meter implements Probe, Durations.Listener {
         return !isSample && core.isCrowded() && !hasListeners();
     }
 
-    private void onRoleChanged(Notice.RoleChanged now) {
+    private void onRoleChanged(CoreEvent.RoleChanged now) {
         if (now.role() == RaftRole.CANDIDATE) {
             add(Count.ELECTIONS_STARTED, 1); // each is of another term
         } else if (now.role() == RaftRole.LEADER && role != RaftRole.LEADER) {

@@ -10,7 +10,7 @@ import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.MemberEvent;
 import io.balsa.raft.event.ProblemEvent;
 import io.balsa.raft.event.RoleEvent;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.message.Message;
@@ -73,13 +73,13 @@ final class RoleEvents {
     }
 
     void onReady(Ready ready) {
-        for (int i = 0; i < ready.notices().size(); i++) {
-            Notice notice = ready.notices().get(i);
-            switch (notice) {
-                case Notice.RoleChanged changed -> onRoleChanged(changed);
-                case Notice.MembershipChanged changed -> onMembershipChanged(changed);
-                case Notice.PeerSilence silence -> onPeerSilence(silence);
-                case Notice.StoreLost lost ->
+        for (int i = 0; i < ready.coreEvents().size(); i++) {
+            CoreEvent coreEvent = ready.coreEvents().get(i);
+            switch (coreEvent) {
+                case CoreEvent.RoleChanged changed -> onRoleChanged(changed);
+                case CoreEvent.MembershipChanged changed -> onMembershipChanged(changed);
+                case CoreEvent.PeerSilence silence -> onPeerSilence(silence);
+                case CoreEvent.StoreLost lost ->
                     warn(
                             "peer",
                             "node " + lost.peer().value()
@@ -101,7 +101,7 @@ final class RoleEvents {
         follow(Optional.empty(), clock.nanoTime());
     }
 
-    private synchronized void onRoleChanged(Notice.RoleChanged now) {
+    private synchronized void onRoleChanged(CoreEvent.RoleChanged now) {
         if (stopped) {
             return;
         }
@@ -129,7 +129,7 @@ final class RoleEvents {
         follow(now.leader(), nowNanos);
     }
 
-    private static String reasonOfDefeat(Notice.RoleChanged now, long lostTerm) {
+    private static String reasonOfDefeat(CoreEvent.RoleChanged now, long lostTerm) {
         if (now.leader().isPresent()) {
             return "node " + now.leader().get().value() + " leads";
         }
@@ -152,7 +152,7 @@ final class RoleEvents {
         }
     }
 
-    private void onMembershipChanged(Notice.MembershipChanged now) {
+    private void onMembershipChanged(CoreEvent.MembershipChanged now) {
         Membership before = membership;
         String reason = now.index() < membershipIndex ? "the change was undone" : "membership change";
         membership = now.membership();
@@ -175,7 +175,7 @@ final class RoleEvents {
         });
     }
 
-    private void onPeerSilence(Notice.PeerSilence silence) {
+    private void onPeerSilence(CoreEvent.PeerSilence silence) {
         if (silence.silent()) {
             long millis = TimeUnit.NANOSECONDS.toMillis(silence.forNanos());
             warn("peer", "node " + silence.peer().value() + " has been silent for " + millis + " ms");

@@ -4,7 +4,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.runtime.agent.NodeLog;
 import java.util.List;
 import java.util.Set;
@@ -23,12 +23,12 @@ public final class RoleLog {
         this.log = NodeLog.of(identity);
     }
 
-    public void onNotice(Notice notice) {
-        switch (notice) {
-            case Notice.RoleChanged changed -> onRoleChanged(changed);
-            case Notice.MembershipChanged changed -> onMembershipChanged(changed);
-            case Notice.PeerSilence silence when logsSilence -> onPeerSilence(silence);
-            case Notice.StoreLost lost -> onStoreLost(lost);
+    public void onCoreEvent(CoreEvent coreEvent) {
+        switch (coreEvent) {
+            case CoreEvent.RoleChanged changed -> onRoleChanged(changed);
+            case CoreEvent.MembershipChanged changed -> onMembershipChanged(changed);
+            case CoreEvent.PeerSilence silence when logsSilence -> onPeerSilence(silence);
+            case CoreEvent.StoreLost lost -> onStoreLost(lost);
             default -> {}
         }
     }
@@ -39,29 +39,29 @@ public final class RoleLog {
                 term);
     }
 
-    private void onRoleChanged(Notice.RoleChanged notice) {
+    private void onRoleChanged(CoreEvent.RoleChanged coreEvent) {
         // Election attempts repeat, so they are logged at debug level.
-        boolean news = wasLeader || notice.leader().isPresent();
-        wasLeader = notice.role() == RaftRole.LEADER;
+        boolean news = wasLeader || coreEvent.leader().isPresent();
+        wasLeader = coreEvent.role() == RaftRole.LEADER;
         if (news) {
             log.info(
                     "term={} role={} leader={}",
-                    notice.term(),
-                    notice.role(),
-                    notice.leader().map(id -> String.valueOf(id.value())).orElse("none"));
+                    coreEvent.term(),
+                    coreEvent.role(),
+                    coreEvent.leader().map(id -> String.valueOf(id.value())).orElse("none"));
         } else {
-            log.debug("term={} role={} leader=none", notice.term(), notice.role());
+            log.debug("term={} role={} leader=none", coreEvent.term(), coreEvent.role());
         }
     }
 
-    private void onMembershipChanged(Notice.MembershipChanged notice) {
+    private void onMembershipChanged(CoreEvent.MembershipChanged coreEvent) {
         if (!NodeLog.LOG.isInfoEnabled()) {
             return;
         }
-        Membership membership = notice.membership();
+        Membership membership = coreEvent.membership();
         log.info(
                 "index={} members={} voters={} outgoing={} learners={}",
-                notice.index(),
+                coreEvent.index(),
                 membership.members().values().stream()
                         .map(member -> member.id().value() + "=" + member.address())
                         .toList(),
@@ -74,21 +74,21 @@ public final class RoleLog {
         return ids.stream().map(NodeId::value).toList();
     }
 
-    private void onPeerSilence(Notice.PeerSilence notice) {
+    private void onPeerSilence(CoreEvent.PeerSilence coreEvent) {
 
-        long millis = TimeUnit.NANOSECONDS.toMillis(notice.forNanos());
-        if (notice.silent()) {
-            log.warn("peer={} suspected: silent for {} ms", notice.peer().value(), millis);
+        long millis = TimeUnit.NANOSECONDS.toMillis(coreEvent.forNanos());
+        if (coreEvent.silent()) {
+            log.warn("peer={} suspected: silent for {} ms", coreEvent.peer().value(), millis);
         } else {
-            log.info("peer={} is responding again", notice.peer().value());
+            log.info("peer={} is responding again", coreEvent.peer().value());
         }
     }
 
-    private void onStoreLost(Notice.StoreLost notice) {
+    private void onStoreLost(CoreEvent.StoreLost coreEvent) {
         log.warn(
                 "peer={} has lost its store {} and came back with {}: it has no vote until it has caught up",
-                notice.peer().value(),
-                Long.toHexString(notice.knownStoreId()),
-                Long.toHexString(notice.storeId()));
+                coreEvent.peer().value(),
+                Long.toHexString(coreEvent.knownStoreId()),
+                Long.toHexString(coreEvent.storeId()));
     }
 }

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.shared.access;
 
-import io.balsa.raft.internal.shared.support.WrappedCalls;
+import io.balsa.raft.internal.shared.support.CurrentCaller;
 
 /** Where a node or a client completes the future of a request. */
 public enum Completion {
@@ -11,6 +11,6 @@ public enum Completion {
 
     /** This completion, unless the request has come through a wrapper's direct view. */
     public Completion forCaller() {
-        return this == DIRECT || WrappedCalls.isDirect() ? DIRECT : this;
+        return this == DIRECT || CurrentCaller.isDirect() ? DIRECT : this;
     }
 }

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.shared.access;
 
 import io.balsa.raft.RaftHost;
-import io.balsa.raft.internal.shared.support.WrappedCalls;
+import io.balsa.raft.internal.shared.support.CurrentCaller;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,6 +15,6 @@ public record Profile(int maxCommandBytes, Duration maxQueueDelay, Durations dur
 
     /** The profile of the library's host, which is this one or the one behind it; empty for another implementation. */
     public static Optional<Profile> of(RaftHost host) {
-        return WrappedCalls.find(host::identity, Profile.class);
+        return CurrentCaller.find(host::identity, Profile.class);
     }
 }

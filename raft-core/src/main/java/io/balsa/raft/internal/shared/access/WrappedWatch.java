@@ -4,8 +4,8 @@ import io.balsa.raft.QueryHandler;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.internal.shared.support.ContextLoader;
+import io.balsa.raft.internal.shared.support.CurrentCaller;
 import io.balsa.raft.internal.shared.support.SharedThreads;
-import io.balsa.raft.internal.shared.support.WrappedCalls;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
@@ -25,7 +25,7 @@ final class WrappedWatch extends CompletableFuture<Optional<byte[]>> implements 
 
     private final ContextLoader loader = ContextLoader.current();
     private final RaftNode wrapper;
-    private final NodeDoor node;
+    private final NodeAccess node;
     private final ReadPolicy policy;
     private final long minIndex;
     private final Optional<QueryHandler> handler;
@@ -36,7 +36,7 @@ final class WrappedWatch extends CompletableFuture<Optional<byte[]>> implements 
 
     WrappedWatch(
             RaftNode wrapper,
-            NodeDoor node,
+            NodeAccess node,
             ReadPolicy policy,
             long minIndex,
             Optional<QueryHandler> handler,
@@ -52,7 +52,7 @@ final class WrappedWatch extends CompletableFuture<Optional<byte[]>> implements 
     }
 
     WrappedWatch start(Duration maxWait) {
-        WrappedCalls call = new WrappedCalls();
+        CurrentCaller call = new CurrentCaller();
         CompletableFuture<byte[]> first = call.run(this::read);
         boolean isForwarded = handler.isPresent() || call.forwardedOnly(query);
         take(() -> first, answer -> {
@@ -83,7 +83,7 @@ final class WrappedWatch extends CompletableFuture<Optional<byte[]>> implements 
                 complete(change);
             } else { // the wrapper may block, which the apply thread must not
                 loader.on(SharedThreads.WATCHES)
-                        .execute(() -> take(() -> WrappedCalls.direct(this::read), this::finish));
+                        .execute(() -> take(() -> CurrentCaller.direct(this::read), this::finish));
             }
         });
     }

@@ -5,7 +5,7 @@ package io.balsa.raft.internal.shared.version;
  * changes. {@code docs/operating/upgrades.md} has the same table for users.
  */
 public enum LibraryFeature {
-    /** Every frame must carry a stamp with the history id, and application levels can be raised (ADR 57). */
+    /** Every frame must carry a header with the history id, and application levels can be raised (ADR 57). */
     HISTORY_IDS(2),
     /** Snapshots can be file sets. */
     FILE_SETS(2),

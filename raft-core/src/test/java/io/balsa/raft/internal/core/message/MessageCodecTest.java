@@ -181,17 +181,17 @@ class MessageCodecTest {
     }
 
     @Test
-    @DisplayName("carries a forwarded command or result of any length behind its stamp")
+    @DisplayName("carries a forwarded command or result of any length behind its header")
     void forwardsEveryLength() {
-        byte[] stamp = {MessageCodec.STAMPED, 2, 7, 8};
+        byte[] header = {MessageCodec.WITH_HEADER, 2, 7, 8};
         for (int length = 0; length < 200; length++) {
             byte[] bytes = HexFormat.of().parseHex("a5".repeat(length));
             for (Message message : List.of(
                     new ForwardedProposal(5, ONE, TWO, FORWARDED, EntryKind.COMMAND, bytes),
                     new ForwardedResult(5, ONE, TWO, FORWARDED, LAST, bytes))) {
-                ByteBuffer frame = new Frame(0, Lane.ENTRIES, MessageCodec.encode(stamp, message)).joined();
+                ByteBuffer frame = new Frame(0, Lane.ENTRIES, MessageCodec.encode(header, message)).joined();
 
-                assertThat(frame.slice(0, stamp.length)).isEqualTo(ByteBuffer.wrap(stamp));
+                assertThat(frame.slice(0, header.length)).isEqualTo(ByteBuffer.wrap(header));
                 assertThat(MessageCodec.decode(frame)).isEqualTo(message);
             }
         }

@@ -22,9 +22,9 @@ final class ReleasedEncodingsTest {
     private static final String STAMP =
             "532f0000000000000000000000000000010000000100000003000000010000000100000000000000070000000000000000";
     private static final String HASH_REPLY = "0146" + ZERO + FROM_ONE_TO_TWO;
-    private static final JoinMessage GREETING =
-            new Greeting(Member.of(4, "a:1"), 5, 6, true, 8, 3, bytes(STAMP), new LogPosition(9, 2));
-    private static final JoinMessage REPLY = new GreetingReply(5, 6, true, 9, "no", true, new LogPosition(8, 2));
+    private static final JoinMessage JOIN_PROBE =
+            new JoinProbe(Member.of(4, "a:1"), 5, 6, true, 8, 3, bytes(STAMP), new LogPosition(9, 2));
+    private static final JoinMessage REPLY = new JoinProbeReply(5, 6, true, 9, "no", true, new LogPosition(8, 2));
 
     @Test
     void messagesAboutLevelsAndHistoriesKeepTheirFrames() {
@@ -98,20 +98,20 @@ final class ReleasedEncodingsTest {
     @Test
     void joinMessagesKeepTheirFrames() {
         String start = "0000000000000005" + "0000000000000006" + "01";
-        String greeting = HASH_REPLY + "0000000000000001" + "00000071" + start + "0000000000000004" + "00000003613a31"
+        String joinProbe = HASH_REPLY + "0000000000000001" + "00000071" + start + "0000000000000004" + "00000003613a31"
                 + "0000000000000008" + "0000000000000003" + STAMP + "0000000000000009" + "0000000000000002";
         String reply = HASH_REPLY + "0000000000000002" + "00000030" + start + "0000000000000009" + "000000026e6f" + "01"
                 + "0000000000000008" + "0000000000000002";
 
-        assertThat(hex(ReleasedEncodings.encode(ONE, TWO, GREETING))).isEqualTo(greeting);
+        assertThat(hex(ReleasedEncodings.encode(ONE, TWO, JOIN_PROBE))).isEqualTo(joinProbe);
         assertThat(hex(ReleasedEncodings.encode(ONE, TWO, REPLY))).isEqualTo(reply);
-        assertThat(ReleasedEncodings.decodeJoinMessage(bytes(greeting))).contains(GREETING);
+        assertThat(ReleasedEncodings.decodeJoinMessage(bytes(joinProbe))).contains(JOIN_PROBE);
         assertThat(ReleasedEncodings.decodeJoinMessage(bytes(reply))).contains(REPLY);
     }
 
     @Test
     void laterFieldsAndKindsAreIgnoredButEveryTruncationIsRefused() {
-        for (JoinMessage message : List.of(GREETING, REPLY)) {
+        for (JoinMessage message : List.of(JOIN_PROBE, REPLY)) {
             HashReply carrier =
                     (HashReply) MessageCodec.decode(bytes(hex(ReleasedEncodings.encode(ONE, TWO, message))));
             long kind = carrier.incarnation();
@@ -129,10 +129,10 @@ final class ReleasedEncodingsTest {
         }
     }
 
-    private static void assertFrame(Message message, String stamp, String body) {
-        assertThat(hex(MessageCodec.encode(HexFormat.of().parseHex(stamp), message)))
-                .isEqualTo(stamp + body);
-        assertThat(MessageCodec.decode(bytes(stamp + body))).isEqualTo(message);
+    private static void assertFrame(Message message, String header, String body) {
+        assertThat(hex(MessageCodec.encode(HexFormat.of().parseHex(header), message)))
+                .isEqualTo(header + body);
+        assertThat(MessageCodec.decode(bytes(header + body))).isEqualTo(message);
     }
 
     private static ByteBuffer frame(long kind, byte[] content) {

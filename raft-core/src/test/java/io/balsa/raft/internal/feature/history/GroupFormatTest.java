@@ -19,7 +19,7 @@ import io.balsa.raft.internal.core.message.LevelReply;
 import io.balsa.raft.internal.core.message.MalformedMessageException;
 import io.balsa.raft.internal.core.message.RequestVote;
 import io.balsa.raft.internal.runtime.agent.StoreMark;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.internal.runtime.machine.Application;
 import io.balsa.raft.internal.runtime.state.GroupState;
 import io.balsa.raft.internal.runtime.state.Quarantine;
@@ -128,44 +128,47 @@ final class GroupFormatTest {
 
     @Test
     void theStampKeepsItsBytesAndToleratesLaterFields() {
-        Stamp stamp = new Stamp(HISTORY, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY);
+        MessageHeader header = new MessageHeader(
+                HISTORY, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY);
         String body = HISTORY_HEX + "01" + "0000000200000003" + "000000020000000100000004"
                 + "000000000000000a000000000000000b";
 
-        assertThat(stamp.encode()).isEqualTo(bytes("5347" + body));
-        assertThat(Stamp.of(bytes("5348" + body + "ff"))).isEqualTo(stamp);
-        assertThatThrownBy(() -> Stamp.of(bytes("5348" + body))).isInstanceOf(MalformedMessageException.class);
-        assertThatThrownBy(() -> Stamp.of(bytes("5301" + body))).isInstanceOf(MalformedMessageException.class);
+        assertThat(header.encode()).isEqualTo(bytes("5347" + body));
+        assertThat(MessageHeader.of(bytes("5348" + body + "ff"))).isEqualTo(header);
+        assertThatThrownBy(() -> MessageHeader.of(bytes("5348" + body))).isInstanceOf(MalformedMessageException.class);
+        assertThatThrownBy(() -> MessageHeader.of(bytes("5301" + body))).isInstanceOf(MalformedMessageException.class);
     }
 
     @Test
     void theStampOfAReplicaThatIsNotReadyEndsWithTheReason() {
         Map.of(Readiness.DRAINING, 1, Readiness.BEHIND, 2, Readiness.UNABLE, 3).forEach((readiness, code) -> {
-            Stamp stamp = new Stamp(HISTORY, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, readiness);
+            MessageHeader header =
+                    new MessageHeader(HISTORY, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, readiness);
 
-            assertThat(HexFormat.of().formatHex(stamp.encode().array()))
+            assertThat(HexFormat.of().formatHex(header.encode().array()))
                     .startsWith("5348")
                     .endsWith("0b0" + code);
-            assertThat(Stamp.of(stamp.encode())).isEqualTo(stamp);
+            assertThat(MessageHeader.of(header.encode())).isEqualTo(header);
         });
     }
 
     @Test
     void aRestoreIsSentAsBehindWithOneMoreByteThatEarlierReleasesIgnore() {
-        Stamp stamp =
-                new Stamp(HISTORY, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.RESTORING);
+        MessageHeader header = new MessageHeader(
+                HISTORY, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.RESTORING);
 
-        assertThat(HexFormat.of().formatHex(stamp.encode().array()))
+        assertThat(HexFormat.of().formatHex(header.encode().array()))
                 .startsWith("5349")
                 .endsWith("0b" + "02" + "01");
-        assertThat(Stamp.of(stamp.encode())).isEqualTo(stamp);
+        assertThat(MessageHeader.of(header.encode())).isEqualTo(header);
     }
 
     @Test
     void aRestoreDoesNotShiftTheFieldsThatFollowTheReadiness() {
-        Stamp stamp = new Stamp(HISTORY, true, Levels.BASELINE, SupportedLevels.DEFAULT, 10, 11, Readiness.RESTORING);
+        MessageHeader header =
+                new MessageHeader(HISTORY, true, Levels.BASELINE, SupportedLevels.DEFAULT, 10, 11, Readiness.RESTORING);
 
-        Stamp read = Stamp.of(stamp.withHeardOf(7).encode());
+        MessageHeader read = MessageHeader.of(header.withHeardOf(7).encode());
 
         assertThat(read.readiness()).isEqualTo(Readiness.BEHIND);
         assertThat(read.heardOf()).isEqualTo(7);
@@ -173,12 +176,12 @@ final class GroupFormatTest {
 
     @Test
     void theStampOfAVoteEndsWithTheVotersLastPosition() {
-        Stamp stamp = voteStamp(HISTORY, new LogPosition(9, 4));
+        MessageHeader header = voteStamp(HISTORY, new LogPosition(9, 4));
 
-        assertThat(HexFormat.of().formatHex(stamp.encode().array()))
+        assertThat(HexFormat.of().formatHex(header.encode().array()))
                 .startsWith("5354")
                 .endsWith("0b" + "00" + "0000000000000009" + "00000004");
-        assertThat(Stamp.of(stamp.encode())).isEqualTo(stamp);
+        assertThat(MessageHeader.of(header.encode())).isEqualTo(header);
     }
 
     @Test
@@ -188,34 +191,36 @@ final class GroupFormatTest {
             history = history.forkAt(new LogPosition(9 + fork, 8), 7, new byte[] {1});
         }
 
-        Stamp read = Stamp.of(voteStamp(history, new LogPosition(99, 1L << 40)).encode());
+        MessageHeader read = MessageHeader.of(
+                voteStamp(history, new LogPosition(99, 1L << 40)).encode());
 
         assertThat(read).isEqualTo(voteStamp(history, new LogPosition(99, Integer.MAX_VALUE)));
     }
 
     @Test
     void theStampOfAnEmptyNodeEndsWithTheHistoryThatItHasHeardOf() {
-        Stamp stamp = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 10, 11, Readiness.READY)
+        MessageHeader header = new MessageHeader(
+                        History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 10, 11, Readiness.READY)
                 .withHeardOf(0x1122334455667788L);
 
-        assertThat(HexFormat.of().formatHex(stamp.encode().array()))
+        assertThat(HexFormat.of().formatHex(header.encode().array()))
                 .startsWith("5344")
                 .endsWith("0b" + "00" + "0000000000000000" + "00000000" + "1122334455667788");
-        assertThat(Stamp.of(stamp.encode())).isEqualTo(stamp);
+        assertThat(MessageHeader.of(header.encode())).isEqualTo(header);
     }
 
     @Test
     void theMessageDecidesWhatTheOptionalFieldsMean() {
         NodeId to = NodeId.of(2);
-        Stamp vote = voteStamp(History.NONE, new LogPosition(9, 4));
-        Stamp plain = vote.with(Report.NONE);
-        Stamp despite = plain.with(new Report.GivenUp(7));
+        MessageHeader vote = voteStamp(History.NONE, new LogPosition(9, 4));
+        MessageHeader plain = vote.with(Report.NONE);
+        MessageHeader despite = plain.with(new Report.GivenUp(7));
 
-        assertThat(Stamp.of(vote.encode(), new LevelReply(SELF.node(), to, LevelProbe.nonceOf(1)))
+        assertThat(MessageHeader.of(vote.encode(), new LevelReply(SELF.node(), to, LevelProbe.nonceOf(1)))
                         .report())
                 .isEqualTo(new Report.SeatConfirmation(new LogPosition(9, 4)));
         assertThat(despite.encode()).isEqualTo(plain.withHeardOf(7).encode());
-        assertThat(Stamp.of(
+        assertThat(MessageHeader.of(
                         despite.encode(),
                         new RequestVote(1, SELF.node(), to, LogPosition.ZERO, RequestVote.Cause.BOOTSTRAP)))
                 .isEqualTo(despite);
@@ -225,18 +230,19 @@ final class GroupFormatTest {
     void anEmptyMembersReplyToASurveyEndsWithTheHashOfItsMembers() {
         Report.EmptyMember report =
                 Report.EmptyMember.of(Membership.of(List.of(Member.of(1, "a")), List.of(Member.of(2, "b"))));
-        Stamp stamp = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 10, 11, Readiness.READY)
+        MessageHeader header = new MessageHeader(
+                        History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 10, 11, Readiness.READY)
                 .with(report.asWritten());
 
-        assertThat(HexFormat.of().formatHex(stamp.encode().array()))
+        assertThat(HexFormat.of().formatHex(header.encode().array()))
                 .startsWith("534c")
                 .endsWith("0b" + "00" + "0000000000000000" + "00000000" + "0000000000000000" + "8f2f430c41c63a10");
-        assertThat(Stamp.of(stamp.encode())).isEqualTo(stamp);
-        Stamp detailed = stamp.with(new Report.EmptyMember(report.membersHash(), List.of(1L, 2L, 3L)));
+        assertThat(MessageHeader.of(header.encode())).isEqualTo(header);
+        MessageHeader detailed = header.with(new Report.EmptyMember(report.membersHash(), List.of(1L, 2L, 3L)));
         assertThat(HexFormat.of().formatHex(detailed.encode().array()))
                 .startsWith("5364")
                 .endsWith("8f2f430c41c63a10" + "0000000000000001" + "0000000000000002" + "0000000000000003");
-        assertThat(Stamp.of(detailed.encode())).isEqualTo(detailed);
+        assertThat(MessageHeader.of(detailed.encode())).isEqualTo(detailed);
     }
 
     @Test
@@ -309,8 +315,8 @@ final class GroupFormatTest {
         assertThat(StoreMark.strip(marked, SELF.node())).isEqualTo(contacts);
     }
 
-    private static Stamp voteStamp(History history, LogPosition last) {
-        return new Stamp(history, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY)
+    private static MessageHeader voteStamp(History history, LogPosition last) {
+        return new MessageHeader(history, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY)
                 .with(new Report.Vote(last));
     }
 

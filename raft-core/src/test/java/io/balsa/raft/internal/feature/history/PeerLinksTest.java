@@ -16,7 +16,7 @@ import io.balsa.raft.internal.core.Readiness;
 import io.balsa.raft.internal.core.SendWindow;
 import io.balsa.raft.internal.core.identity.History;
 import io.balsa.raft.internal.core.message.Heartbeat;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.storage.StoredState;
 import java.util.List;
@@ -45,9 +45,9 @@ class PeerLinksTest {
         return new Heartbeat(term, LEADER, SELF, 0, 1);
     }
 
-    private static Stamp supporting(int level) {
+    private static MessageHeader supporting(int level) {
         SupportedLevels supported = new SupportedLevels(Levels.LATEST_LIBRARY, 1, level);
-        return new Stamp(History.NONE, false, Levels.BASELINE, supported, 1, 0, Readiness.READY);
+        return new MessageHeader(History.NONE, false, Levels.BASELINE, supported, 1, 0, Readiness.READY);
     }
 
     private static RaftCore core() {

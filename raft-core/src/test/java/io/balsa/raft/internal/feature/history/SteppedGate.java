@@ -12,7 +12,7 @@ import io.balsa.raft.internal.core.message.LevelReply;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.RequestVote;
 import io.balsa.raft.internal.core.message.RequestVoteReply;
-import io.balsa.raft.internal.runtime.consensus.Stamp;
+import io.balsa.raft.internal.runtime.consensus.MessageHeader;
 import io.balsa.raft.transport.Transport;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,7 @@ public final class SteppedGate {
     private final IdentityRules rules;
     private final FirstEntries firstEntries;
     private final PeerLinks links;
-    private final Stamper stamper;
+    private final HeaderWriter headerWriter;
     private final HistoryProbes probes;
 
     public SteppedGate(
@@ -38,16 +38,16 @@ public final class SteppedGate {
         this.rules = rules;
         this.firstEntries = firstEntries;
         links = new PeerLinks(core, () -> 0, /* timeoutNanos= */ 0, SupportedLevels.DEFAULT.maxLibrary());
-        stamper = new Stamper(core, log, rules, links, SupportedLevels.DEFAULT);
-        probes = new HistoryProbes(core, rules, links, stamper, transport, /* nowNanos= */ 0);
+        headerWriter = new HeaderWriter(core, log, rules, links, SupportedLevels.DEFAULT);
+        probes = new HistoryProbes(core, rules, links, headerWriter, transport, /* nowNanos= */ 0);
     }
 
-    public Stamper stamper() {
-        return stamper;
+    public HeaderWriter headerWriter() {
+        return headerWriter;
     }
 
     public boolean stampsFramesTo(NodeId peer) {
-        return links.takesStamps(peer, log.latestHistory().exists());
+        return links.takesHeaders(peer, log.latestHistory().exists());
     }
 
     public void probe(NodeId peer, long nonce) {
@@ -55,7 +55,7 @@ public final class SteppedGate {
     }
 
     /** Follows {@link HistoryGate#admits}. */
-    public boolean admits(Message message, Stamp peer) {
+    public boolean admits(Message message, MessageHeader peer) {
         if (message instanceof LevelProbe probe) {
             probes.answer(probe);
             return false;
@@ -68,14 +68,14 @@ public final class SteppedGate {
         links.learn(peer, message);
         IdentityRules.Verdict verdict = rules.judge(peer, message);
         if (rules.owesEvidence(message, verdict) || verdict == IdentityRules.Verdict.SENDER_BEHIND) {
-            probes.showStamp(message.from());
+            probes.showHeader(message.from());
         } else if (verdict == IdentityRules.Verdict.SENDER_FOREIGN) {
             probes.refuseIfDue(message.from());
         }
         if (verdict != IdentityRules.Verdict.ADMITTED || message instanceof HistoryMessage) {
             return false;
         } else if (message instanceof RequestVote) {
-            stamper.onVoteRequested();
+            headerWriter.onVoteRequested();
         } else if (HistoryRules.isFromLeader(message)) {
             rules.histories().onLeaderMessage(peer);
         }
@@ -83,7 +83,7 @@ public final class SteppedGate {
     }
 
     /** Follows {@link BootstrapGuard#admits}, and steps the core. */
-    public void deliver(Message message, Stamp peer) {
+    public void deliver(Message message, MessageHeader peer) {
         Optional<Message> replacement = rules.replacementOf(peer, message);
         if (replacement.isPresent() || rules.election().admits(message)) {
             core.step(new Input.Received(replacement.orElse(message)));
@@ -110,6 +110,6 @@ public final class SteppedGate {
         if (core.membershipIndex() == 0 && !core.initialStores().equals(log.initialStores())) {
             core.step(new Input.InitialStores(log.initialStores()));
         }
-        rules.election().spreadEvidence().forEach(probes::showStamp);
+        rules.election().spreadEvidence().forEach(probes::showHeader);
     }
 }

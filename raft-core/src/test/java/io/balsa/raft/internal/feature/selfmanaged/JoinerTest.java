@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.internal.core.Setup;
 import io.balsa.raft.internal.core.TestServer;
-import io.balsa.raft.internal.core.message.GreetingReply;
+import io.balsa.raft.internal.core.message.JoinProbeReply;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,7 +18,7 @@ final class JoinerTest {
         Joiner joiner = new Joiner(follower.core(), "local:2", Setup.ELECTION_TIMEOUT, 0);
         joiner.onAnswer(
                 NodeId.of(from),
-                new GreetingReply(1, 0, /* hasData= */ true, 1, "", /* confirms= */ false, Setup.at(index, term)));
+                new JoinProbeReply(1, 0, /* hasData= */ true, 1, "", /* confirms= */ false, Setup.at(index, term)));
 
         follower.receive(Setup.append(2, Setup.at(1, 1), /* leaderCommit= */ 3, Setup.run(2, 2, "a", "b", "c")));
         follower.sync();

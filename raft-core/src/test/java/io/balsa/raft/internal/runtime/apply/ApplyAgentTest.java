@@ -60,7 +60,7 @@ class ApplyAgentTest {
                 new Completer(executor, Probe.NONE),
                 budget,
                 Probe.NONE,
-                StateHome.MEMORY,
+                StateBackend.MEMORY,
                 ParkedReads.at(new WatchPace(() -> 0, new TimeBudget()), new WatchPace(() -> 0, new TimeBudget())),
                 new ApplyPace(() -> 0, 250_000_000, false, new LoadTrend(new ByteBudget(1), false), null));
     }

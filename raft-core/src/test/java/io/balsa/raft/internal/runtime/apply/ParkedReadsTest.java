@@ -55,7 +55,7 @@ class ParkedReadsTest {
             new Completer(Completer.DIRECT, Probe.NONE),
             new ByteBudget(1 << 20),
             Probe.NONE,
-            StateHome.MEMORY,
+            StateBackend.MEMORY,
             ParkedReads.at(
                     new WatchPace(() -> nowNanos, new TimeBudget()), new WatchPace(() -> nowNanos, new TimeBudget())),
             new ApplyPace(() -> 0, 250_000_000, false, new LoadTrend(new ByteBudget(1), false), null));

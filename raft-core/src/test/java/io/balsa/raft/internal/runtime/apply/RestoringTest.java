@@ -120,7 +120,7 @@ class RestoringTest {
                 completer,
                 new ByteBudget(1 << 20),
                 Probe.NONE,
-                StateHome.MEMORY,
+                StateBackend.MEMORY,
                 ParkedReads.at(new WatchPace(() -> 0, new TimeBudget()), new WatchPace(() -> 0, new TimeBudget())),
                 new ApplyPace(() -> 0, 250_000_000, false, new LoadTrend(new ByteBudget(1), false), null));
     }

@@ -2,7 +2,7 @@ package io.balsa.raft.internal.runtime.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class ReadProbeTest {
     void abortThreeReads() {
         for (long read = 1; read <= 3; read++) {
             probe.onCycle(1, /* readsWait= */ true, read * 100);
-            probe.onNotice(new Notice.ReadFailed(read, Notice.Refusal.NOT_LEADER));
+            probe.onCoreEvent(new CoreEvent.ReadFailed(read, CoreEvent.Refusal.NOT_LEADER));
             probe.onCycle(1, /* readsWait= */ false, read * 100 + 10);
         }
     }
@@ -31,7 +31,7 @@ class ReadProbeTest {
     @DisplayName("ends when a read is confirmed")
     void endsWithAConfirmation() {
         probe.onCycle(1, /* readsWait= */ true, 400);
-        probe.onNotice(new Notice.ReadReady(4, 7));
+        probe.onCoreEvent(new CoreEvent.ReadReady(4, 7));
         probe.onCycle(1, /* readsWait= */ false, 410);
 
         assertThat(probe.waitNanos()).isZero();

@@ -9,7 +9,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.fixtures.CapturedLog;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +29,7 @@ class RoleLogTest {
     private final RoleLog log = new RoleLog(new NodeIdentity("log-test", ONE, 7), /* logsSilence= */ true);
 
     private void roleChanges(RaftRole role, long term, Optional<NodeId> leader) {
-        log.onNotice(new Notice.RoleChanged(role, term, leader));
+        log.onCoreEvent(new CoreEvent.RoleChanged(role, term, leader));
     }
 
     private List<String> at(Level level) {
@@ -82,7 +82,7 @@ class RoleLogTest {
     void memberships() {
         Membership membership = Membership.ofVoters(List.of(Member.of(1, "local:1"), Member.of(2, "local:2")));
 
-        log.onNotice(new Notice.MembershipChanged(membership, 12));
+        log.onCoreEvent(new CoreEvent.MembershipChanged(membership, 12));
 
         assertThat(at(Level.INFO))
                 .hasSize(1)
@@ -94,8 +94,8 @@ class RoleLogTest {
     @Test
     @DisplayName("warns when a peer is silent, and records when it responds again")
     void silence() {
-        log.onNotice(new Notice.PeerSilence(TWO, true, TimeUnit.MILLISECONDS.toNanos(5001)));
-        log.onNotice(new Notice.PeerSilence(TWO, false, 0));
+        log.onCoreEvent(new CoreEvent.PeerSilence(TWO, true, TimeUnit.MILLISECONDS.toNanos(5001)));
+        log.onCoreEvent(new CoreEvent.PeerSilence(TWO, false, 0));
 
         assertThat(at(Level.WARN)).containsExactly("node=1 cluster=log-test peer=2 suspected: silent for 5001 ms");
         assertThat(at(Level.INFO)).containsExactly("node=1 cluster=log-test peer=2 is responding again");
@@ -104,7 +104,7 @@ class RoleLogTest {
     @Test
     @DisplayName("warns when a peer returns with a new store")
     void lostStore() {
-        log.onNotice(new Notice.StoreLost(TWO, 0xabc, 0xdef));
+        log.onCoreEvent(new CoreEvent.StoreLost(TWO, 0xabc, 0xdef));
 
         assertThat(at(Level.WARN))
                 .containsExactly(

@@ -13,7 +13,7 @@ import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.file.FileStorage;
@@ -200,7 +200,7 @@ final class JournalNode {
     private Object execute(String verb, List<String> arguments) {
         return switch (verb) {
             case "report" -> Report.of(node, termsLed.size(), leadershipCalls.get());
-            case "first-index" -> NodeDoor.of(node).diagnosis().orElseThrow().firstLogIndex();
+            case "first-index" -> NodeAccess.of(node).diagnosis().orElseThrow().firstLogIndex();
             case "sent-snapshot-bytes" -> sentSnapshotBytes.get();
             case "heap-bytes" -> heapBytes();
             case "cut" -> cutPeer.getAndSet(Long.parseLong(arguments.get(0)));

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.host;
 
-import io.balsa.raft.internal.shared.support.Patience;
+import io.balsa.raft.internal.shared.support.ClientDeadline;
 import io.balsa.raft.remote.client.Environment;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.testkit.world.World;
@@ -53,9 +53,9 @@ final class ClientProcess implements Environment {
             URI address,
             byte[] batch,
             long timeoutNanos,
-            Patience patience,
+            ClientDeadline clientDeadline,
             Consumer<List<Reply>> onReplies,
             Consumer<Ending> onEnd) {
-        return endpoints.exchange(address, batch, timeoutNanos, Optional.of(patience), onReplies, onEnd);
+        return endpoints.exchange(address, batch, timeoutNanos, Optional.of(clientDeadline), onReplies, onEnd);
     }
 }

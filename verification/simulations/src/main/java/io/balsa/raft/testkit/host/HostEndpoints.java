@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.host;
 
 import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 
-import io.balsa.raft.internal.shared.support.Patience;
+import io.balsa.raft.internal.shared.support.ClientDeadline;
 import io.balsa.raft.remote.GroupQueries;
 import io.balsa.raft.remote.client.Environment.Ending;
 import io.balsa.raft.remote.host.HostGroups;
@@ -83,13 +83,13 @@ final class HostEndpoints {
             URI address,
             byte[] batch,
             long timeoutNanos,
-            Optional<Patience> patience,
+            Optional<ClientDeadline> clientDeadline,
             Consumer<List<Reply>> onReplies,
             Consumer<Ending> onEnd) {
         Exchange exchange = new Exchange(cluster.hosts.get(address.getPort() - 1), onReplies, onEnd);
         Runnable abort = () -> exchange.end(Ending.Kind.BROKEN);
         world.in(links.fails() ? Math.min(links.delayNanos(), timeoutNanos) : timeoutNanos, abort);
-        world.in(links.delayNanos(), () -> exchange.arrive(Batch.decode(batch), patience));
+        world.in(links.delayNanos(), () -> exchange.arrive(Batch.decode(batch), clientDeadline));
         return abort;
     }
 
@@ -107,20 +107,20 @@ final class HostEndpoints {
         }
 
         /** The batch is executed even if its sender has given up. */
-        void arrive(Batch batch, Optional<Patience> patience) {
+        void arrive(Batch batch, Optional<ClientDeadline> clientDeadline) {
             if (links.isSilent(host)) {
                 return;
             }
             if (!host.isUp()) {
                 end(Ending.Kind.NOT_SENT);
             } else if (host.isPaused()) {
-                world.in(host.pausedUntilNanos() - world.nowNanos(), () -> arrive(batch, patience));
+                world.in(host.pausedUntilNanos() - world.nowNanos(), () -> arrive(batch, clientDeadline));
             } else if (links.fails()) {
                 end(Ending.Kind.BUSY);
             } else {
                 Endpoint endpoint = endpointOf(host);
                 long endNanos = world.nowNanos() + batch.waitMillis() * 1_000_000L;
-                poll(endpoint, endpoint.dispatcher.start(batch, CALLER, patience), endNanos, FIRST_POLL_NANOS);
+                poll(endpoint, endpoint.dispatcher.start(batch, CALLER, clientDeadline), endNanos, FIRST_POLL_NANOS);
             }
         }
 

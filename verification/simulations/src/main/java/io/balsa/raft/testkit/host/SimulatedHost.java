@@ -7,8 +7,8 @@ import io.balsa.raft.internal.host.HostParts;
 import io.balsa.raft.internal.host.HostRuntime;
 import io.balsa.raft.internal.node.NodeRuntime;
 import io.balsa.raft.internal.runtime.agent.Agent;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.Probe;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
@@ -163,7 +163,8 @@ final class SimulatedHost extends SimulatedProcess {
                 this::build,
                 this::deleteData,
                 limits);
-        runtime = new HostRuntime(parts, new Seams(clock, new Draws(draws.nextLong()), startAgents(), Probe.NONE));
+        runtime = new HostRuntime(
+                parts, new NodeEnvironment(clock, new Draws(draws.nextLong()), startAgents(), Probe.NONE));
         var _ = runtime.terminated()
                 .whenComplete(
                         (done, cause) -> Optional.ofNullable(cause).ifPresent(failure -> onFailure(this, failure)));
@@ -188,9 +189,10 @@ final class SimulatedHost extends SimulatedProcess {
         return refused;
     }
 
-    private NodeRuntime build(int group, Membership initial, Storage storage, Transport transport, Seams seams) {
+    private NodeRuntime build(
+            int group, Membership initial, Storage storage, Transport transport, NodeEnvironment environment) {
         SimulatedReplica replica =
-                new SimulatedReplica(this, cluster.groups.get(group - 1), initial, storage, transport, seams);
+                new SimulatedReplica(this, cluster.groups.get(group - 1), initial, storage, transport, environment);
         replicas.put(group, replica);
         return replica.node;
     }

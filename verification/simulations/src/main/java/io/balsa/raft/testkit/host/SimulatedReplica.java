@@ -9,8 +9,8 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.event.EventEmitter;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
-import io.balsa.raft.internal.core.Notice;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.message.Heartbeat;
@@ -19,10 +19,10 @@ import io.balsa.raft.internal.core.message.TimeoutNow;
 import io.balsa.raft.internal.node.NodeRuntime;
 import io.balsa.raft.internal.runtime.agent.Agent;
 import io.balsa.raft.internal.runtime.agent.AgentScheduler;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.agent.Probe;
 import io.balsa.raft.internal.runtime.agent.QueryThreads;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.storage.CommitRecord;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -74,7 +74,7 @@ final class SimulatedReplica implements Probe {
     private final SimulatedGroup group;
     private final ServerEvents oracle;
     private final NodeId id;
-    private final Seams seams;
+    private final NodeEnvironment environment;
     private final CounterMachine machine;
     private final Optional<Timers> timers;
     private final TimePace pace = new TimePace();
@@ -102,10 +102,10 @@ final class SimulatedReplica implements Probe {
             Membership initial,
             Storage storage,
             Transport transport,
-            Seams seams) {
+            NodeEnvironment environment) {
         this.host = host;
         this.group = group;
-        this.seams = seams;
+        this.environment = environment;
         cluster = host.cluster;
         oracle = group.events();
         id = host.member.id();
@@ -134,12 +134,12 @@ final class SimulatedReplica implements Probe {
                 options(/* rebuild= */ durable && host.database(group).contents.takeRebuildRequest()));
         node = new NodeRuntime(
                 parts,
-                new Seams(
-                                seams.clock(),
-                                new Draws(seams.random().nextLong()),
+                new NodeEnvironment(
+                                environment.clock(),
+                                new Draws(environment.random().nextLong()),
                                 new Scheduler(),
-                                seams.probe(),
-                                seams.hosting())
+                                environment.probe(),
+                                environment.hosting())
                         .withProbe(this),
                 group.application.levels());
         reader = new Reader(group.forReader(), node, queryThreads(), cluster.readerDraws);
@@ -205,12 +205,12 @@ final class SimulatedReplica implements Probe {
 
         @Override
         public Optional<QueryThreads> queryThreads() {
-            return seams.scheduler().queryThreads();
+            return environment.scheduler().queryThreads();
         }
     }
 
     private AgentScheduler.Handle schedule(Agent agent, AgentScheduler.FailureHandler handler) {
-        return seams.scheduler().start(agent, (failed, cause) -> {
+        return environment.scheduler().start(agent, (failed, cause) -> {
             running = false;
             if (cause instanceof InjectedFailure) {
                 cluster.coverage.count(HostCounter.REPLICAS_FAILED);
@@ -234,11 +234,11 @@ final class SimulatedReplica implements Probe {
     }
 
     boolean hasElectionTurn() {
-        return seams.hosting().orElseThrow().mayCampaign();
+        return environment.hosting().orElseThrow().mayCampaign();
     }
 
     boolean considersLive(SimulatedHost peer) {
-        return seams.hosting().orElseThrow().isLive(peer.member.id());
+        return environment.hosting().orElseThrow().isLive(peer.member.id());
     }
 
     boolean votesWithCurrentStore() {
@@ -307,11 +307,11 @@ final class SimulatedReplica implements Probe {
         if (input instanceof Input.TimePassed time) {
             countSkippedRound(core, time.nowNanos());
             cycleBlockingPoint.reach();
-            if (seams.clock().nanoTime() != time.nowNanos()) {
-                oracle.onPausedInCycle(id, seams.clock().nanoTime());
+            if (environment.clock().nanoTime() != time.nowNanos()) {
+                oracle.onPausedInCycle(id, environment.clock().nanoTime());
             }
         }
-        pace.onStep(core, input, seams.clock().nanoTime());
+        pace.onStep(core, input, environment.clock().nanoTime());
         oracle.onStep(id, core, input);
         cluster.oversize.onStep(input, host.isDiskFull());
         switch (input) {
@@ -352,9 +352,9 @@ final class SimulatedReplica implements Probe {
     @Override
     public void onReady(RaftCore core, Ready ready) {
         cluster.world.addToHash(ready.term() * 31 + ready.commitIndex());
-        for (Notice notice : ready.notices()) {
-            cluster.world.log(this, notice::toString);
-            if (notice instanceof Notice.RoleChanged change && change.role() == RaftRole.LEADER) {
+        for (CoreEvent coreEvent : ready.coreEvents()) {
+            cluster.world.log(this, coreEvent::toString);
+            if (coreEvent instanceof CoreEvent.RoleChanged change && change.role() == RaftRole.LEADER) {
                 cluster.coverage.count(Counter.ELECTIONS_WON);
             }
         }
@@ -385,14 +385,14 @@ final class SimulatedReplica implements Probe {
 
     @Override
     public void onSent(Message message) {
-        long beforeNanos = seams.clock().nanoTime();
+        long beforeNanos = environment.clock().nanoTime();
         if (message instanceof TimeoutNow) {
             timeoutNowBlockingPoint.reach();
         } else if (sendsCommit) {
             commitBlockingPoint.reach();
         }
-        if (seams.clock().nanoTime() != beforeNanos) {
-            oracle.onPausedInCycle(id, seams.clock().nanoTime());
+        if (environment.clock().nanoTime() != beforeNanos) {
+            oracle.onPausedInCycle(id, environment.clock().nanoTime());
         }
     }
 
@@ -400,7 +400,7 @@ final class SimulatedReplica implements Probe {
     public void onSend(Message message) {
         sentMessages++;
         if (message instanceof Heartbeat) {
-            roundNanos = seams.clock().nanoTime();
+            roundNanos = environment.clock().nanoTime();
         }
         oracle.onSent(message);
     }
@@ -500,7 +500,7 @@ final class SimulatedReplica implements Probe {
     public void onLeaseRead(long index) {
         cluster.coverage.count(HostCounter.LEASE_READS);
         oracle.onLeaseRead(id, index);
-        oracle.onLeaseUsed(id, seams.clock().nanoTime());
+        oracle.onLeaseUsed(id, environment.clock().nanoTime());
     }
 
     String describe() {

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.throwing;
 
 import io.balsa.raft.internal.shared.access.Diagnosis;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.internal.shared.access.OpenEntry;
 import io.balsa.raft.internal.shared.access.SkipOutcome;
 import java.util.List;
@@ -28,7 +28,7 @@ final class Operator {
     }
 
     private void attend(Replica replica) {
-        NodeDoor.of(replica.node).diagnosis().flatMap(Diagnosis::openEntry).ifPresent(entry -> {
+        NodeAccess.of(replica.node).diagnosis().flatMap(Diagnosis::openEntry).ifPresent(entry -> {
             if (entry.isStuck()) {
                 replica.log("is stuck at " + entry.index());
                 run.count(Sighting.STUCK_NODE);
@@ -56,7 +56,7 @@ final class Operator {
             correct(leader.server);
         } else {
             leader.log("is asked to skip " + entry);
-            var _ = NodeDoor.of(leader.node)
+            var _ = NodeAccess.of(leader.node)
                     .skip(entry.index(), /* isForced= */ false)
                     .thenAccept(outcome -> {
                         if (outcome == SkipOutcome.FAILED) {

@@ -13,9 +13,9 @@ import io.balsa.raft.internal.core.message.ApplyReport;
 import io.balsa.raft.internal.core.message.HeartbeatReply;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.node.NodeRuntime;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.agent.Probe;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.internal.runtime.machine.NoApplication;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -54,7 +54,13 @@ final class Replica implements Probe {
     private long receivedIndex;
     private long endNanos = Long.MAX_VALUE;
 
-    Replica(Server server, Group group, Membership initial, Storage storage, Transport transport, Seams seams) {
+    Replica(
+            Server server,
+            Group group,
+            Membership initial,
+            Storage storage,
+            Transport transport,
+            NodeEnvironment environment) {
         this.server = server;
         this.group = group;
         run = group.run;
@@ -78,7 +84,7 @@ final class Replica implements Probe {
                 Runnable::run,
                 new EventEmitter(server.id()),
                 NodeParts.Options.DEFAULT);
-        node = new NodeRuntime(parts, seams.withProbe(this), SupportedLevels.DEFAULT);
+        node = new NodeRuntime(parts, environment.withProbe(this), SupportedLevels.DEFAULT);
         var _ = node.terminated().whenComplete((_, cause) -> {
             if (cause != null && isRunning()) {
                 run.fail(FailureCauses.asViolation(this + " has stopped", cause));

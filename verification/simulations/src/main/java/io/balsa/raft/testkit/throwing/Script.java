@@ -4,7 +4,7 @@ import io.balsa.raft.internal.core.message.AppendEntries;
 import io.balsa.raft.internal.core.message.AppendEntriesAccepted;
 import io.balsa.raft.internal.core.message.ApplyReport;
 import io.balsa.raft.internal.core.message.TimeoutNow;
-import io.balsa.raft.internal.shared.access.NodeDoor;
+import io.balsa.raft.internal.shared.access.NodeAccess;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 
 /**
@@ -179,7 +179,7 @@ enum Script {
             stage.heal();
             stage.pass(5);
             stage.drop(Stage.reportsFrom(stage.a).or(Stage.reportsTo(stage.a)).and(_ -> stage.verdicts() > 0));
-            var _ = NodeDoor.of(stage.c.node).skip(first, /* isForced= */ false);
+            var _ = NodeAccess.of(stage.c.node).skip(first, /* isForced= */ false);
             stage.pass(3);
             stage.drop(message -> message.from().equals(stage.a.server.id()));
             stage.pass(20);

@@ -7,8 +7,8 @@ import io.balsa.raft.internal.host.HostParts;
 import io.balsa.raft.internal.host.HostRuntime;
 import io.balsa.raft.internal.node.NodeRuntime;
 import io.balsa.raft.internal.runtime.agent.Agent;
+import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.Probe;
-import io.balsa.raft.internal.runtime.agent.Seams;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.SharedFileStorage;
@@ -94,21 +94,22 @@ final class Server extends SimulatedProcess {
             return;
         }
         isUp = true;
-        Seams seams = new Seams(clock, new Draws(draws.nextLong()), startAgents(), Probe.NONE);
+        NodeEnvironment environment =
+                new NodeEnvironment(clock, new Draws(draws.nextLong()), startAgents(), Probe.NONE);
         if (run.onHosts) {
-            startHost(seams);
+            startHost(environment);
         } else {
             Group group = run.groups.getFirst();
             Storage storage = FileStorage.builder(disk())
                     .segmentBytes(SEGMENT_BYTES)
                     .scrubBytesPerSecond(0)
                     .build();
-            newReplica(group.id, group.initial, storage, run.network.transport(), seams)
+            newReplica(group.id, group.initial, storage, run.network.transport(), environment)
                     .start();
         }
     }
 
-    private void startHost(Seams seams) {
+    private void startHost(NodeEnvironment environment) {
         HostParts parts = new HostParts(
                 CLUSTER,
                 id(),
@@ -128,7 +129,7 @@ final class Server extends SimulatedProcess {
                         /* crowdedThreshold= */ draws.nextInt(4),
                         _ -> false,
                         /* transfersPerPeer= */ 1));
-        HostRuntime started = new HostRuntime(parts, seams);
+        HostRuntime started = new HostRuntime(parts, environment);
         host = Optional.of(started);
         var _ = started.terminated().whenComplete((_, cause) -> {
             if (cause != null && host.equals(Optional.of(started))) {
@@ -146,9 +147,10 @@ final class Server extends SimulatedProcess {
                 .orElseGet(CompletableFuture::new);
     }
 
-    private NodeRuntime newReplica(int id, Membership initial, Storage storage, Transport transport, Seams seams) {
+    private NodeRuntime newReplica(
+            int id, Membership initial, Storage storage, Transport transport, NodeEnvironment environment) {
         Group group = run.groups.get(id - 1);
-        Replica replica = new Replica(this, group, initial, storage, transport, seams);
+        Replica replica = new Replica(this, group, initial, storage, transport, environment);
         replicas.put(group, replica);
         return replica.node;
     }

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.tla;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.internal.core.Notice;
+import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.message.Message;
 import io.balsa.raft.internal.core.message.ReadReply;
@@ -35,8 +35,8 @@ final class TermReads {
     /** The number and the read index of each read that the Ready answers. */
     Set<List<Long>> servedBy(NodeId server, Ready ready) {
         Set<List<Long>> served = new LinkedHashSet<>();
-        for (Notice notice : ready.notices()) {
-            if (notice instanceof Notice.ReadReady read && numbers.containsKey(new Read(server, read.read()))) {
+        for (CoreEvent coreEvent : ready.coreEvents()) {
+            if (coreEvent instanceof CoreEvent.ReadReady read && numbers.containsKey(new Read(server, read.read()))) {
                 served.add(List.of(numbers.get(new Read(server, read.read())), read.index()));
             }
         }
