@@ -5,6 +5,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.internal.core.CoreEvent;
 import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.feature.history.HeaderWriter;
 import io.balsa.raft.internal.feature.watch.ParkedReads;
 import io.balsa.raft.internal.feature.watch.WatchPace;
 import io.balsa.raft.internal.feature.watch.WatchSlots;
@@ -119,16 +120,11 @@ final class AgentAssembly {
         placement = replica.placement;
         budgets = placement.budgets();
         diskSpace = new DiskSpaceCheck(parts.storage(), environment.clock(), this::freeSpaceForCommand);
+        HeaderWriter headers = state.history.headerWriter();
         commandCheck = new CommandCheck(
-                parts,
-                state.replicated.application(),
-                environment.clock(),
-                state.history.headerWriter()::appendedLibraryLevel);
-        sender = new Sender(
-                parts.transport(),
-                environment.probe(),
-                state.history.headerWriter()::headerFor,
-                state.history.links()::isTooOld);
+                parts, state.replicated.application(), environment.clock(), headers::appendedLibraryLevel);
+        sender =
+                new Sender(parts.transport(), environment.probe(), headers::headerFor, state.history.links()::isTooOld);
         droppedFrames = new DroppedFrameLog(parts.self(), environment.clock());
         completer = Completer.of(parts, environment.probe());
         log = logAgent();

@@ -17,7 +17,7 @@ import io.balsa.raft.internal.runtime.agent.NodeEnvironment;
 import io.balsa.raft.internal.runtime.agent.NodeParts;
 import io.balsa.raft.internal.runtime.health.NewAddresses;
 import io.balsa.raft.internal.runtime.health.TransportChecks;
-import io.balsa.raft.internal.runtime.machine.NoApplication;
+import io.balsa.raft.internal.runtime.machine.Application;
 import io.balsa.raft.internal.runtime.request.Completer;
 import io.balsa.raft.internal.shared.support.SettingChecks;
 import io.balsa.raft.storage.Storage;
@@ -125,7 +125,7 @@ public final class NodeSpec {
         if (voters.size() == 1 && voters.getFirst().id().equals(id)) {
             problems.add("a witness cannot be the only voter, because it has no state");
         }
-        return new NoApplication();
+        return Application.ofAWitness();
     }
 
     private NodeParts.Options options() {

@@ -140,6 +140,11 @@ public final class Application {
         queries = machine instanceof QueryHandler own ? own : null;
     }
 
+    /** What a witness runs in place of a state machine. */
+    public static StateMachine ofAWitness() {
+        return new NoApplication();
+    }
+
     /** The node starts. From now on, only its changes may write the state. */
     public void start() {
         changes.start();

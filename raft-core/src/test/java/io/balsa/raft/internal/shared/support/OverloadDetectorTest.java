@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("QueueHarmTest: A session's late queue")
+@DisplayName("OverloadDetectorTest: A session's late queue")
 class OverloadDetectorTest {
 
     private static final int SECOND = 10; // in ticks
