@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.CommandValidator;
 import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.QueryHandler;
 import io.balsa.raft.StateContents;
 import io.balsa.raft.fixtures.Timeouts;
 import io.balsa.raft.testkit.junit.RaftCluster;
@@ -78,6 +80,12 @@ class SqliteServiceTest {
             .config(config -> config.electionTimeout(Timeouts.ABOVE_PAUSES));
 
     private final TypedClient<Long, Long, String, Long> client = PROTOCOL.client(cluster);
+
+    @Test
+    void implementsOnlyInterfacesThatAProxyCanCall() {
+        assertThat(ServiceStateMachine.class.getInterfaces())
+                .containsExactly(CommandValidator.class, QueryHandler.class);
+    }
 
     @Test
     void commandsAndQueriesSurviveAFailoverAndARestart() {

@@ -54,7 +54,7 @@ record NodeRequests(
     SessionChannel sessions() {
         return new NodeSessionChannel(parts.loader(), request -> {
             CurrentCaller.onSessionRequest(sessionQueues);
-            ClientDeadline clientDeadline = CurrentCaller.remotePatience();
+            ClientDeadline clientDeadline = CurrentCaller.remoteDeadline();
             Proposal proposal = clientDeadline != null
                     ? remote(request, clientDeadline)
                     : new Proposal(EntryKind.SESSION, request, completion.forCaller());

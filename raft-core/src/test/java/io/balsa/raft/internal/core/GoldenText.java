@@ -35,20 +35,15 @@ import java.util.List;
  */
 final class GoldenText {
 
-    private String text = "";
-
     private GoldenText() {}
 
     static String of(Message message) {
-        GoldenText formatter = new GoldenText();
-        formatter.format(message);
-        return message.from() + "->" + message.to() + " " + formatter.text + " term=" + message.term();
+
+        return message.from() + "->" + message.to() + " " + format(message) + " term=" + message.term();
     }
 
     static String of(CoreEvent coreEvent) {
-        GoldenText formatter = new GoldenText();
-        formatter.format(coreEvent);
-        return formatter.text;
+        return format(coreEvent);
     }
 
     static String status(TestServer server) {
@@ -107,74 +102,67 @@ final class GoldenText {
         return granted ? "granted" : "refused";
     }
 
-    private void format(Message any) {
-        switch (any) {
-            case PreVote request -> text = "PreVote last=" + request.last();
+    private static String format(Message any) {
+        return switch (any) {
+            case PreVote request -> "PreVote last=" + request.last();
             case PreVoteReply reply ->
-                text = "PreVoteReply " + outcome(reply.granted())
+                "PreVoteReply " + outcome(reply.granted())
                         + (reply.removedAt() > 0 ? " removedAt=" + reply.removedAt() : "");
             case RequestVote request ->
-                text = "RequestVote last=" + request.last() + (request.isRequested() ? " transfer" : "");
-            case RequestVoteReply reply -> text = "RequestVoteReply " + outcome(reply.granted());
-            case AppendEntries request -> onAppendEntries(request);
-            case AppendEntriesAccepted reply -> text = "Accepted match=" + reply.matchIndex();
-            case AppendEntriesRejected reply ->
-                text = "Rejected index=" + reply.rejectedIndex() + " hint=" + reply.hint();
-            case Heartbeat request -> text = "Heartbeat commit=" + request.leaderCommit() + " round=" + request.round();
-            case HeartbeatReply reply -> text = "HeartbeatReply round=" + reply.round();
-            case ReadRequest request -> onReadRequest(request);
-            case ReadReply reply -> text = "ReadReply index=" + reply.index();
-            case RepairRequest _ -> text = "RepairRequest";
-            case RepairReply reply -> text = "RepairReply last=" + reply.lastIndex();
+                "RequestVote last=" + request.last() + (request.isRequested() ? " transfer" : "");
+            case RequestVoteReply reply -> "RequestVoteReply " + outcome(reply.granted());
+            case AppendEntries request -> describe(request);
+            case AppendEntriesAccepted reply -> "Accepted match=" + reply.matchIndex();
+            case AppendEntriesRejected reply -> "Rejected index=" + reply.rejectedIndex() + " hint=" + reply.hint();
+            case Heartbeat request -> "Heartbeat commit=" + request.leaderCommit() + " round=" + request.round();
+            case HeartbeatReply reply -> "HeartbeatReply round=" + reply.round();
+            case ReadRequest _ -> "ReadRequest"; // omits the random id
+            case ReadReply reply -> "ReadReply index=" + reply.index();
+            case RepairRequest _ -> "RepairRequest";
+            case RepairReply reply -> "RepairReply last=" + reply.lastIndex();
             case InstallSnapshot request ->
-                text = "InstallSnapshot last=" + request.snapshot().last() + " offset=" + request.offset() + " length="
+                "InstallSnapshot last=" + request.snapshot().last() + " offset=" + request.offset() + " length="
                         + request.data().size() + " size=" + request.snapshot().sizeBytes();
             case InstallSnapshotReply reply ->
-                text = "InstallSnapshotReply last=" + reply.snapshot() + " received=" + reply.received();
-            case TimeoutNow _ -> text = "TimeoutNow";
-            case RemovalInquiry request -> text = request.toString();
-            case RemovalReply reply -> text = reply.toString();
-            case HistoryMessage message -> text = message.toString();
-            case NodeMessage message -> text = message.toString();
-        }
+                "InstallSnapshotReply last=" + reply.snapshot() + " received=" + reply.received();
+            case TimeoutNow _ -> "TimeoutNow";
+            case RemovalInquiry request -> request.toString();
+            case RemovalReply reply -> reply.toString();
+            case HistoryMessage message -> message.toString();
+            case NodeMessage message -> message.toString();
+        };
     }
 
-    private void onAppendEntries(AppendEntries request) {
+    private static String describe(AppendEntries request) {
         List<String> entries = new ArrayList<>();
         for (EntryRun run : request.runs()) {
             run.entries().forEach(entry -> entries.add(entry(entry)));
         }
-        text = "AppendEntries prev=" + request.previous() + " " + entries + " commit=" + request.leaderCommit();
+        return "AppendEntries prev=" + request.previous() + " " + entries + " commit=" + request.leaderCommit();
     }
 
-    private void onReadRequest(ReadRequest request) {
-        text = "ReadRequest"; // omits the random id
-    }
-
-    private void format(CoreEvent coreEvent) {
-        switch (coreEvent) {
+    private static String format(CoreEvent coreEvent) {
+        return switch (coreEvent) {
             case CoreEvent.Appended appended ->
-                text = "appends " + appended.count() + " at " + appended.firstIndex() + "/" + appended.term();
-            case CoreEvent.ProposalsRefused refused -> text = "refuses proposals: " + refused.reason();
-            case CoreEvent.ReadReady ready -> text = "serves read " + ready.read() + " at " + ready.index();
-            case CoreEvent.ReadFailed failed -> text = "fails read " + failed.read() + ": " + failed.reason();
+                "appends " + appended.count() + " at " + appended.firstIndex() + "/" + appended.term();
+            case CoreEvent.ProposalsRefused refused -> "refuses proposals: " + refused.reason();
+            case CoreEvent.ReadReady ready -> "serves read " + ready.read() + " at " + ready.index();
+            case CoreEvent.ReadFailed failed -> "fails read " + failed.read() + ": " + failed.reason();
             case CoreEvent.RoleChanged changed ->
-                text = "is " + changed.role() + " of term " + changed.term()
+                "is " + changed.role() + " of term " + changed.term()
                         + changed.leader().map(leader -> ", led by " + leader).orElse("");
             case CoreEvent.MembershipChanged changed ->
-                text = "uses membership " + formatMembership(changed.membership()) + " at " + changed.index();
-            case CoreEvent.LeaseReady ready ->
-                text = "serves read " + ready.read() + " at " + ready.index() + " by its lease";
+                "uses membership " + formatMembership(changed.membership()) + " at " + changed.index();
+            case CoreEvent.LeaseReady ready -> "serves read " + ready.read() + " at " + ready.index() + " by its lease";
             case CoreEvent.ChangeDone done ->
-                text = "completes change " + done.request() + ": " + formatMembership(done.membership());
-            case CoreEvent.ChangeRefused refused ->
-                text = "refuses change " + refused.request() + ": " + refused.reason();
-            case CoreEvent.ChangeUnknown unknown -> text = "does not know the outcome of change " + unknown.request();
-            case CoreEvent.TransferDone done -> text = "completes transfer " + done.request() + " to " + done.leader();
+                "completes change " + done.request() + ": " + formatMembership(done.membership());
+            case CoreEvent.ChangeRefused refused -> "refuses change " + refused.request() + ": " + refused.reason();
+            case CoreEvent.ChangeUnknown unknown -> "does not know the outcome of change " + unknown.request();
+            case CoreEvent.TransferDone done -> "completes transfer " + done.request() + " to " + done.leader();
             case CoreEvent.PeerSilence silence ->
-                text = "reports " + silence.peer() + (silence.silent() ? " as silent" : " as responding");
-            case CoreEvent.StoreLost lost -> text = "finds that " + lost.peer() + " has lost its store";
-        }
+                "reports " + silence.peer() + (silence.silent() ? " as silent" : " as responding");
+            case CoreEvent.StoreLost lost -> "finds that " + lost.peer() + " has lost its store";
+        };
     }
 
     /** The voters, then any outgoing voters and learners. */

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.runtime.read;
 
 import io.balsa.raft.internal.runtime.agent.Clock;
 import io.balsa.raft.internal.runtime.agent.QueryThreads;
+import io.balsa.raft.internal.shared.support.ThreadScoped;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -32,7 +33,7 @@ final class QueryRunners {
     private static final int FIRST_LOOK = 2;
     private static final int MAX_READS_PER_LOOK = 64;
 
-    private static final ScopedValue<QueryRunners> CURRENT = ScopedValue.newInstance();
+    private static final ThreadScoped<QueryRunners> CURRENT = new ThreadScoped<>();
 
     /** A query and its callbacks. */
     interface Task {
@@ -72,7 +73,7 @@ final class QueryRunners {
 
     /** Whether this thread runs a query or a callback for any replica. */
     static boolean ownsCurrentThread() {
-        return CURRENT.isBound();
+        return CURRENT.get() != null;
     }
 
     /** Queues a task. Returns false if the node has stopped. */
@@ -116,7 +117,7 @@ final class QueryRunners {
     }
 
     private void runSlice() {
-        ScopedValue.where(CURRENT, this).run(this::runTurns);
+        CURRENT.run(this, this::runTurns);
     }
 
     private void runTurns() {
@@ -321,7 +322,7 @@ final class QueryRunners {
 
     /** Waits, after {@link #stop}, until no other thread runs a query or a callback. Returns whether that happened in time. */
     synchronized boolean awaitIdle(long deadlineNanos) {
-        int own = CURRENT.isBound() && equals(CURRENT.get()) ? 1 : 0;
+        int own = equals(CURRENT.get()) ? 1 : 0;
         while (running.size() > own) {
             long leftNanos = deadlineNanos - clock.nanoTime();
             if (leftNanos <= 0) {

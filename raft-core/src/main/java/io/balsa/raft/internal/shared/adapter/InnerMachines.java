@@ -3,6 +3,7 @@ package io.balsa.raft.internal.shared.adapter;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.internal.shared.support.ThreadScoped;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Optional;
@@ -34,7 +35,7 @@ public final class InnerMachines {
         }
     };
 
-    private static final ScopedValue<InnerMachines> OPENING = ScopedValue.newInstance();
+    private static final ThreadScoped<InnerMachines> OPENING = new ThreadScoped<>();
 
     private volatile @Nullable String unsavedFields;
     private volatile @Nullable StateOwner timed;
@@ -43,11 +44,11 @@ public final class InnerMachines {
 
     /** The replica whose database this thread opens. */
     static Optional<InnerMachines> opening() {
-        return OPENING.isBound() ? Optional.of(OPENING.get()) : Optional.empty();
+        return Optional.ofNullable(OPENING.get());
     }
 
     public void open(Runnable database) {
-        ScopedValue.where(OPENING, this).run(database);
+        OPENING.run(this, database);
     }
 
     void meet(StateOwner owner) {

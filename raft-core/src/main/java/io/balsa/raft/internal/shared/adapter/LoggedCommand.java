@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.shared.adapter;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.internal.shared.support.ThreadScoped;
 import io.balsa.raft.internal.shared.version.LibraryFeature;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ public final class LoggedCommand {
         R execute(C command) throws E;
     }
 
-    private static final ScopedValue<LoggedCommand> DECODING = ScopedValue.newInstance();
+    private static final ThreadScoped<LoggedCommand> DECODING = new ThreadScoped<>();
 
     private volatile boolean hasEnded;
 
@@ -33,7 +34,7 @@ public final class LoggedCommand {
         }
         LoggedCommand run = new LoggedCommand();
         try {
-            C decoded = ScopedValue.where(DECODING, run).call(() -> decoder.apply(bytes));
+            C decoded = DECODING.call(run, () -> decoder.apply(bytes));
             return LossyResults.encode(encoder, handler.execute(decoded));
         } finally {
             run.hasEnded = true;
@@ -42,7 +43,7 @@ public final class LoggedCommand {
 
     /** The command that this thread decodes; null if there is none. */
     public static @Nullable LoggedCommand decoding() {
-        return DECODING.isBound() ? DECODING.get() : null;
+        return DECODING.get();
     }
 
     public boolean hasEnded() {

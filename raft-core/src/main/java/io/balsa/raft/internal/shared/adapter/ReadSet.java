@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.shared.adapter;
 
+import io.balsa.raft.internal.shared.support.ThreadScoped;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -14,7 +15,7 @@ public final class ReadSet {
     /** Each further read stands for its whole store. */
     private static final int MAX_RANGES = 16;
 
-    private static final ScopedValue<ReadSet> CURRENT = ScopedValue.newInstance();
+    private static final ThreadScoped<ReadSet> CURRENT = new ThreadScoped<>();
 
     private final Object node;
     private final Runnable wake;
@@ -32,7 +33,7 @@ public final class ReadSet {
 
     /** The set of the watched query that this thread evaluates; null if it evaluates none. */
     public static @Nullable ReadSet current() {
-        return CURRENT.isBound() ? CURRENT.get() : null;
+        return CURRENT.get();
     }
 
     /** Whether the query is watched on this node. Another node's stores are written by another thread, and must not use the set. */
@@ -44,7 +45,7 @@ public final class ReadSet {
     public <T> T collect(Supplier<T> query) {
         noted = 0;
         try {
-            return ScopedValue.where(CURRENT, this).call(query::get);
+            return CURRENT.call(this, query);
         } finally {
             keepFirst(noted);
         }

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.shared.adapter;
 
+import io.balsa.raft.internal.shared.support.ThreadScoped;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -41,17 +42,17 @@ public final class TableProbe {
         }
     }
 
-    private static final ScopedValue<Listener> CURRENT = ScopedValue.newInstance();
+    private static final ThreadScoped<Listener> CURRENT = new ThreadScoped<>();
 
     private TableProbe() {}
 
     /** Calls the constructor, and reports the tables that this thread declares meanwhile. */
     public static <M> M construct(Supplier<M> constructor, Listener listener) {
-        return ScopedValue.where(CURRENT, listener).call(constructor::get);
+        return CURRENT.call(listener, constructor);
     }
 
     /** This thread's listener, which is null outside the testkit. */
     public static @Nullable Listener listener() {
-        return CURRENT.isBound() ? CURRENT.get() : null;
+        return CURRENT.get();
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.shared.adapter;
 
 import io.balsa.raft.internal.shared.call.Call;
+import io.balsa.raft.internal.shared.support.ThreadScoped;
 import io.balsa.raft.internal.shared.version.LibraryFeature;
 import java.util.Objects;
 import java.util.Optional;
@@ -46,20 +47,21 @@ public final class ValueLoss {
 
     private static final int MAX_CAUSES = 32;
 
-    private static final ScopedValue<Question> QUESTION = ScopedValue.newInstance();
+    private static final ThreadScoped<Question> QUESTION = new ThreadScoped<>();
 
     private ValueLoss() {}
 
     /** Encodes a value for the library. */
     public static <T> Encoded encode(Purpose purpose, Function<T, byte[]> encoder, T value) {
         Question question = new Question(purpose);
-        byte[] bytes = ScopedValue.where(QUESTION, question).call(() -> encoder.apply(value));
+        byte[] bytes = QUESTION.call(question, () -> encoder.apply(value));
         return new Encoded(bytes, question.loss);
     }
 
     /** Why this thread encodes; null if the application has called the codec, or the library has for a snapshot or a query. */
     public static @Nullable Purpose purpose() {
-        return QUESTION.isBound() ? QUESTION.get().purpose : null;
+        Question question = QUESTION.get();
+        return question == null ? null : question.purpose;
     }
 
     /** Whether this thread's state has the library level of exact values. A thread without a state has the latest level. */
@@ -91,8 +93,8 @@ public final class ValueLoss {
      */
     public static void report(String loss) {
         Call call = Call.current();
-        if (QUESTION.isBound()) {
-            Question question = QUESTION.get();
+        Question question = QUESTION.get();
+        if (question != null) {
             question.loss = question.loss == null ? loss : question.loss;
         } else if (isExact() && mayFail(call.kind())) {
             if (isForCaller()) {

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.shared.adapter;
 
 import io.balsa.raft.QueryHandler;
+import io.balsa.raft.internal.shared.support.ThreadScoped;
 import java.util.Optional;
 
 /**
@@ -11,7 +12,7 @@ public final class ViewCheck {
 
     private record Capture(ViewCheck check, QueryHandler machine) {}
 
-    private static final ScopedValue<Capture> CAPTURE = ScopedValue.newInstance();
+    private static final ThreadScoped<Capture> CAPTURE = new ThreadScoped<>();
 
     private final boolean allowsWrappers;
     private final Runnable onRefusal;
@@ -37,12 +38,13 @@ public final class ViewCheck {
 
     /** For a wrapper of the testkit, which does not count: the running check judges the application's state machine instead. */
     public static Optional<QueryHandler> captureBehindTestkit(QueryHandler machine) {
-        return CAPTURE.isBound() ? CAPTURE.get().check.captureInside(machine) : machine.captureView();
+        Capture capture = CAPTURE.get();
+        return capture != null ? capture.check.captureInside(machine) : machine.captureView();
     }
 
     private Optional<QueryHandler> captureInside(QueryHandler machine) {
         Capture capture = new Capture(this, machine);
-        Optional<QueryHandler> view = ScopedValue.where(CAPTURE, capture).call(machine::captureView);
+        Optional<QueryHandler> view = CAPTURE.call(capture, machine::captureView);
         if (view.isPresent() && isProxy(machine.getClass())) {
             hasMetWrapper |= !allowsWrappers;
         } else if (view.orElse(null) instanceof OwnView own) {
@@ -58,8 +60,9 @@ public final class ViewCheck {
 
     /** This state machine of the library makes a view. */
     static void onOwnView(QueryHandler maker) {
-        if (CAPTURE.isBound()) {
-            onView(CAPTURE.get(), maker);
+        Capture capture = CAPTURE.get();
+        if (capture != null) {
+            onView(capture, maker);
         }
     }
 

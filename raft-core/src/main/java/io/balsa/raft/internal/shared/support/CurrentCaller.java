@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CurrentCaller {
 
-    private static final ScopedValue<CurrentCaller> CURRENT = ScopedValue.newInstance();
-    private static final ScopedValue<Consumer<SessionQueues>> SESSION = ScopedValue.newInstance();
+    private static final ThreadScoped<CurrentCaller> CURRENT = new ThreadScoped<>();
+    private static final ThreadScoped<Consumer<SessionQueues>> SESSION = new ThreadScoped<>();
 
     private final @Nullable ClientDeadline clientDeadline;
     private @Nullable Object found;
@@ -58,12 +58,12 @@ public final class CurrentCaller {
 
     /** Calls a wrapper, and keeps what the node behind it reports. */
     public <T> T run(Supplier<T> call) {
-        return ScopedValue.where(CURRENT, this).call(call::get);
+        return CURRENT.call(this, call);
     }
 
     /** Calls a session's channel, and reports the limits of the node or client behind it if the request stays on this thread. */
     public static <T> T ofSession(Consumer<SessionQueues> onReached, Supplier<T> call) {
-        return ScopedValue.where(SESSION, onReached).call(call::get);
+        return SESSION.call(onReached, call);
     }
 
     /** Whether the wrapper sent this query to a node, unchanged, and no other. */
@@ -74,32 +74,35 @@ public final class CurrentCaller {
     // --- behind the wrapper ---
 
     public static boolean isDirect() {
-        return CURRENT.isBound();
+        return CURRENT.get() != null;
     }
 
-    /** The patience of the remote client for which this thread proposes, if any. */
-    public static @Nullable ClientDeadline remotePatience() {
-        return CURRENT.isBound() ? CURRENT.get().clientDeadline : null;
+    /** The deadline of the remote client for which this thread proposes, if any. */
+    public static @Nullable ClientDeadline remoteDeadline() {
+        CurrentCaller call = CURRENT.get();
+        return call == null ? null : call.clientDeadline;
     }
 
     /** Reports the limits of the node or client that has received a session's request. */
     public static void onSessionRequest(SessionQueues limits) {
-        if (SESSION.isBound()) {
-            SESSION.get().accept(limits);
+        Consumer<SessionQueues> onReached = SESSION.get();
+        if (onReached != null) {
+            onReached.accept(limits);
         }
     }
 
     /** Reports the access to the node, or the profile of the host, that was asked for its identity. */
     public static void onIdentity(Object access) {
-        if (CURRENT.isBound()) {
-            CURRENT.get().found = access;
+        CurrentCaller call = CURRENT.get();
+        if (call != null) {
+            call.found = access;
         }
     }
 
     /** Reports an encoded query that a node has received. */
     public static void onQuery(byte[] query) {
-        if (CURRENT.isBound()) {
-            CurrentCaller call = CURRENT.get();
+        CurrentCaller call = CURRENT.get();
+        if (call != null) {
             call.lastQuery = query;
             call.queries++;
         }

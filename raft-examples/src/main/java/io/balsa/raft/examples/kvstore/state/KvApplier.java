@@ -26,7 +26,7 @@ record KvApplier(KvTable table, Consumer<KvCommand.Announce> announcements) {
             case KvCommand.CompareAndSet set -> onCompareAndSet(set);
             case KvCommand.Increment increment -> onIncrement(increment);
             case KvCommand.Expire expire -> onExpire(expire);
-            case KvCommand.Flush flush -> onFlush(flush);
+            case KvCommand.Flush _ -> onFlush();
             case KvCommand.Batch batch -> onBatch(batch);
             case KvCommand.Announce announce -> onAnnounce(announce);
         };
@@ -94,7 +94,7 @@ record KvApplier(KvTable table, Consumer<KvCommand.Announce> announcements) {
         return KvResult.of(entry.isPresent() ? Status.DONE : Status.ABSENT);
     }
 
-    private KvResult onFlush(KvCommand.Flush command) {
+    private KvResult onFlush() {
         table.clear();
         return KvResult.of(Status.DONE);
     }

@@ -263,9 +263,9 @@ public final class KvCodec {
                     begin(EXPIRE, expire.key(), Long.BYTES)
                             .putLong(expire.ttlMillis())
                             .array();
-                case KvCommand.Flush flush -> onFlush(flush);
+                case KvCommand.Flush _ -> new byte[] {VERSION, FLUSH};
                 case KvCommand.Batch batch -> onBatch(batch);
-                case KvCommand.Tick tick -> onTick(tick);
+                case KvCommand.Tick _ -> new byte[] {VERSION, TICK};
                 case KvCommand.Stamped stamped -> onStamped(stamped);
             };
         }
@@ -300,10 +300,6 @@ public final class KvCodec {
             return out.array();
         }
 
-        private byte[] onFlush(KvCommand.Flush command) {
-            return new byte[] {VERSION, FLUSH};
-        }
-
         private byte[] onBatch(KvCommand.Batch command) {
             List<byte[]> all = command.commands().stream().map(KvCodec::encode).toList();
             int length = all.stream().mapToInt(one -> one.length - 1).sum();
@@ -311,10 +307,6 @@ public final class KvCodec {
             out.put(VERSION).put(BATCH).putShort((short) all.size());
             all.forEach(one -> out.put(one, 1, one.length - 1));
             return out.array();
-        }
-
-        private byte[] onTick(KvCommand.Tick command) {
-            return new byte[] {VERSION, TICK};
         }
 
         private byte[] onStamped(KvCommand.Stamped command) {
