@@ -29,7 +29,7 @@ final class CanonicalText {
 
     /** Classes that matter only for leases, membership changes and slow disks or links, which are not explored. */
     private static final Set<String> IGNORED_CLASSES =
-            Set.of("Lease", "CatchUp", "Candidacy", "StoreTracker", "DiskMonitor", "VoteWait", "CommitStall");
+            Set.of("Lease", "CatchUp", "ElectionTimer", "StoreTracker", "DiskMonitor", "VoteWait", "CommitStall");
 
     /** Heartbeat rounds matter only for reads, and the sizes of messages only for slow links. */
     private static final Set<String> IGNORED_FIELDS = Set.of("round", "confirmedRound", "largestMessageBytes");

@@ -25,7 +25,7 @@ final class Fingerprint {
             "RaftCore.(settings|random|announcements|invariants|disk|leaderMessages)",
             "RaftLog.recent|GroupLog.storage|Evidence.(store|survivor)",
             "Leader.(lease|quota|quorumMembershipIndex)|Candidate.wait",
-            "Candidacy.(hasCampaigned|defeats|expedited|missingVoters)",
+            "ElectionTimer.(hasCampaigned|defeats|expedited|missingVoters)",
             "Progress.(inquiries|heardSinceLinkLoss|sentCommitIndex)"));
 
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {

@@ -16,7 +16,7 @@
  *   <tr><td>3.4, 9.3</td><td>election, random timeouts</td><td>Follower.onTimePassed, Campaigner, Candidate, Ballot</td></tr>
  *   <tr><td>3.5</td><td>log replication</td><td>Follower.onAppendEntries, RaftLog.merge, Replicator, Progress</td></tr>
  *   <tr><td>3.6.1</td><td>election restriction</td><td>Role.onRequestVote, LogPosition</td></tr>
- *   <tr><td>3.6.2</td><td>commitment of earlier terms</td><td>Commitment</td></tr>
+ *   <tr><td>3.6.2</td><td>commitment of earlier terms</td><td>CommitTracker</td></tr>
  *   <tr><td>3.8</td><td>persistence before replies</td><td>AfterSync, Outbox, RaftLog.onPersisted</td></tr>
  *   <tr><td>4.1, 4.3</td><td>memberships</td><td>MembershipHistory, Quorum</td></tr>
  *   <tr><td>6.2</td><td>a leader without a majority</td><td>Leader.onTimePassed</td></tr>

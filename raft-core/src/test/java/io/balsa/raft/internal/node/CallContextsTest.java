@@ -245,9 +245,9 @@ final class CallContextsTest {
     /** The builder has no setting for the library level. */
     private static void limit(RaftNode.Builder replica, SupportedLevels levels) {
         try {
-            Field field = RaftNode.Builder.class.getDeclaredField("levels");
+            Field field = RaftNode.Builder.class.getDeclaredField("spec");
             field.setAccessible(true);
-            field.set(replica, levels);
+            ((NodeSpec) field.get(replica)).levels = levels;
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("the builder keeps its levels elsewhere", e);
         }
