@@ -73,7 +73,7 @@ class ArgumentsTest {
                 SERVER + PEERS + " --data DIR --join            | a joining server must not be in its own peer list",
                 "server --id 1 --listen 0.0.0.0:1 --http [::]:2 --peers 2=http://a:1 --data DIR --join"
                         + "                                     | needs a reachable host",
-                SERVER + PEERS + " --data DIR --snapshot-every -1 | is not a size",
+                SERVER + PEERS + " --data DIR --snapshot-every -1 | is -1 but must be at least 0",
                 SELF_MANAGED + " --id 4 --join                  | --self-managed and --join exclude each other",
                 SELF_MANAGED + " --id 4                         | give a reachable host and port in --advertise",
                 SELF_MANAGED + " --id 4 --advertise 0.0.0.0:4   | give a reachable host and port in --advertise",
