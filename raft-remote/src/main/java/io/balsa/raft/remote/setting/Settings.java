@@ -74,11 +74,7 @@ public record Settings(Map<String, String> values) {
         Set<BuilderSetting> applied = new HashSet<>();
         section(key).forEach((name, _) -> {
             BuilderSetting setting = BuilderSetting.find(builder, name)
-                    .orElseThrow(() -> new IllegalArgumentException(unknown(
-                            start + name,
-                            BuilderSetting.names(builder).stream()
-                                    .map(start::concat)
-                                    .toList())));
+                    .orElseThrow(() -> unknownIn(start, name, BuilderSetting.names(builder)));
             if (applied.add(setting)) {
                 require(key + "." + name, text -> {
                     setting.set(builder, text);
@@ -87,6 +83,11 @@ public record Settings(Map<String, String> values) {
             }
         });
         return builder;
+    }
+
+    private static IllegalArgumentException unknownIn(String start, String name, Collection<String> names) {
+        String message = unknown(start + name, names.stream().map(start::concat).toList());
+        return new IllegalArgumentException(message + ". In its section, use one of " + names);
     }
 
     /** The message for an unknown key. A key that lacks only its first words is nearest to the one that has them. */
