@@ -4,7 +4,7 @@ import io.balsa.raft.coordination.Hold;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 
-/** The methods of {@link Lock} for one name. It has no state, so a registry need not remember the locks that it has returned. */
+/** The methods of {@code Lock} for one name. It has no state, so a registry need not remember the locks that it has returned. */
 record RegistryLock(CoordinatorLockRegistry registry, String name) implements FencedLock {
 
     private static final long FOREVER = Long.MAX_VALUE; // 292 years

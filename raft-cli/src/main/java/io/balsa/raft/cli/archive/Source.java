@@ -6,7 +6,7 @@ import io.balsa.raft.storage.LogPosition;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
-/** The cluster, as an archive sees it. A failure that may pass is an {@link HttpCallException}. */
+/** The cluster, as an archive sees it. A failure that may pass is an {@code HttpCallException}. */
 interface Source {
 
     /**

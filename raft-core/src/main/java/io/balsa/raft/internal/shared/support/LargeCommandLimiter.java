@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /**
  * Decides which of a session's commands above 4 MiB are in flight: one of any size, or several within the queue's limit. A node would
  * refuse the others, which would then use up their retries and copy their bytes for each. The session's window bounds those that wait.
- * Guarded by its {@link OpenCommands}.
+ * Guarded by its {@code OpenCommands}.
  */
 public final class LargeCommandLimiter {
 

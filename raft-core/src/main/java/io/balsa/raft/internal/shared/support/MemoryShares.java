@@ -1,15 +1,15 @@
 package io.balsa.raft.internal.shared.support;
 
 /**
- * The division of the {@link RaftConfig#memoryBudget}. Each part gets the minimum that fits the longest message, plus a share of the rest.
+ * The division of the {@code RaftConfig.memoryBudget}. Each part gets the minimum that fits the longest message, plus a share of the rest.
  * The {@linkplain #FULL full} budget yields sizes that perform well within one data center.
  *
- * @param batchBytes for {@link RaftConfig#maxBatchBytes}
- * @param chunkBytes for {@link SnapshotConfig#chunkBytes}
- * @param inboxBytes for {@link RaftConfig#maxInboxBytes}
- * @param pendingBytes for {@link RaftConfig#maxPendingBytes}
- * @param cacheBytes for {@link RaftConfig#logCacheBytes}
- * @param windowBytes for {@link RaftConfig#maxInflightBytes}
+ * @param batchBytes for {@code RaftConfig.maxBatchBytes}
+ * @param chunkBytes for {@code SnapshotConfig.chunkBytes}
+ * @param inboxBytes for {@code RaftConfig.maxInboxBytes}
+ * @param pendingBytes for {@code RaftConfig.maxPendingBytes}
+ * @param cacheBytes for {@code RaftConfig.logCacheBytes}
+ * @param windowBytes for {@code RaftConfig.maxInflightBytes}
  */
 public record MemoryShares(
         int batchBytes, int chunkBytes, long inboxBytes, long pendingBytes, long cacheBytes, long windowBytes) {

@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides whether a session's late commands harm its callers, so that the session must refuse such commands (ADR 151). A command is late
- * once it has waited for {@code maxQueueDelay}. Guarded by its {@link OpenCommands}.
+ * once it has waited for {@code maxQueueDelay}. Guarded by its {@code OpenCommands}.
  *
  * <p>An <i>episode</i> begins with a late command, and ends after ten seconds without a late command. The rest of an episode is harmful
  * once a caller has given up on a late command, or once the number of open commands has kept growing for ten seconds.
