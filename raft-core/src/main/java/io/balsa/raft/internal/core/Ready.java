@@ -29,7 +29,7 @@ import java.util.Optional;
  * @param number the sequence number, from 1
  * @param committed the newly committed runs that are still cached. The last may extend past {@code commitIndex}.
  *     Earlier entries that are missing must be read from the storage
- * @param coreEvents the core events, in the order of the events
+ * @param coreEvents results and state changes, in the order in which they happened
  * @param status the server's state after this batch
  */
 public record Ready(

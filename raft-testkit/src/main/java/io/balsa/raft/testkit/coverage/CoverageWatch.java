@@ -199,7 +199,7 @@ public final class CoverageWatch {
     // --- requests ---
 
     /**
-     * Records a refused admin request. Only refused snapshot requests depend on this, because the core's core events report
+     * Records a refused admin request. Only refused snapshot requests depend on this, because the core's events report
      * the other refusals too.
      */
     public void onAdminRequestRefused(ChangeRefusal reason) {

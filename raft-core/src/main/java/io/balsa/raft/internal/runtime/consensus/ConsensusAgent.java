@@ -57,8 +57,8 @@ public final class ConsensusAgent extends AbstractAgent {
     private final CommitTimes times;
     private final CallbackRequests callbacks;
 
-    private boolean steady; // the last slow path left nothing in progress
-    private boolean leads; // whether this node was the leader at the last slow path
+    private boolean steady; // the last full cycle left nothing in progress
+    private boolean leads; // whether this node was the leader in the last full cycle
     private long nextSlowPathNanos;
     private long coreTimerNanos; // the core's deadline when it was last read; routine cycles may have postponed it
     private long reportedDeadlineNanos;

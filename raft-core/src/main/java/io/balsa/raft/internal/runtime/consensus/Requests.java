@@ -187,7 +187,7 @@ public final class Requests {
     }
 
     /**
-     * Registers a batch that is about to be given to the core, and returns the batch's number. The core's core events come
+     * Registers a batch that is about to be given to the core, and returns the batch's number. The core's events come
      * in the order of the batches.
      */
     long propose(List<Proposal> batch) {
